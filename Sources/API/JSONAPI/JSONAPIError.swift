@@ -11,6 +11,8 @@ public struct JSONAPIError: Error, Hashable, Sendable {
     public var errorClass: String?
     /// Whether the error has the trailer `holdfast-attempt`.
     public var rejectsAttempt = false
+    /// The value of the trailer `holdfast-taken`.
+    public var takenParts: String?
 
     public init(code: Int, message: String) {
         self.code = code

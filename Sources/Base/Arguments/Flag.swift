@@ -7,7 +7,7 @@ public struct Flag<Value: Sendable>: FlagDescription {
     /// Empty in programs whose help is not generated.
     public let summary: String
     public var aliases: [String] = []
-    public var joinsValues = false
+    public var separator: String?
     public var etcdctlName: String?
     public var hasVariable = true
 
@@ -31,7 +31,7 @@ public struct Flag<Value: Sendable>: FlagDescription {
     /// The same flag, which may be repeated to continue its comma-separated list.
     public var repeatable: Self {
         var flag = self
-        flag.joinsValues = true
+        flag.separator = ","
         return flag
     }
 }
@@ -40,6 +40,21 @@ extension Flag where Value == Bool {
     /// A switch: a boolean flag that is true when it is given.
     public init(_ name: String, letter: Character? = nil, _ summary: String = "") {
         self.init(name, letter: letter, .switch, summary)
+    }
+}
+
+extension Flag where Value == [(name: String, value: String)] {
+    /// A flag that may be repeated, each time with a name, `=` and any text.
+    public init(_ name: String, pairs placeholder: String, _ summary: String) {
+        let kind = FlagValueType<Value>(placeholder: placeholder, allowed: placeholder) { text in
+            let pairs = text.unicodeScalars.split(separator: "\0", omittingEmptySubsequences: false).map {
+                $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+            }
+            return pairs.allSatisfy { $0.count == 2 && !$0[0].isEmpty } ? pairs.map { ($0[0], $0[1]) } : nil
+        }
+        self.init(name, kind, summary)
+        // No argument contains it.
+        separator = "\0"
     }
 }
 
@@ -52,8 +67,8 @@ public protocol FlagDescription: Sendable {
     var summary: String { get }
     /// Alternative names, without dashes.
     var aliases: [String] { get }
-    /// Whether the values of a repeated flag are joined with commas.
-    var joinsValues: Bool { get }
+    /// What joins the values of a flag that may be repeated; nil for other flags.
+    var separator: String? { get }
     /// The name from which etcdctl derives its environment variable; nil if there is none.
     var etcdctlName: String? { get }
     /// Whether a `HOLDFAST_…` variable sets the flag, if its program reads variables for it.

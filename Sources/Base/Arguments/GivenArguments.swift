@@ -65,8 +65,8 @@ public struct GivenArguments: Sendable {
             !text.isEmpty || syntax.acceptsEmptyValues
         else { throw problem("\(spelling) requires a value") }
         guard let before = flags.updateValue(Value(text: text, origin: spelling), forKey: flag.name) else { return }
-        if flag.joinsValues {
-            flags[flag.name]?.text = "\(before.text),\(text)"
+        if let separator = flag.separator {
+            flags[flag.name]?.text = before.text + separator + text
         } else if syntax.repetition == .rejected {
             throw problem("--\(flag.name) is given twice")
         }

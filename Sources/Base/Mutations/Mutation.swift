@@ -260,7 +260,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case checksLastFenceOnly = 425
     case transactionReadsDeletedKey = 426
     case reloadedCacheKeepsDeletedKeys = 427
-    case counterIgnoresLimitsAfterConflict = 428
     case exitCodeDependsOnFormat = 429
     case deleteOmitsRequestID = 430
     case deniedCleanupIsDropped = 431
@@ -459,6 +458,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case restoreRevivesAccess = 875
     case copyNeedsNoLogin = 876
     case auditMissesDeletedUser = 877
+    case additionIgnoresMinimum = 880
+    case leaseOutlivesItsKey = 881
+    case requestIDNeedsItsExpiry = 882
+    case claimsOmitWrites = 883
     case overlappingBatchIsApplied = 890
     case consumersIgnoreTableHash = 891
     case existingGroupGetsNewHash = 892

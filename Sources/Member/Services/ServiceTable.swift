@@ -8,7 +8,8 @@ public final class ServiceTable {
     static let types: [any Service.Type] = [
         KVService.self, WatchService.self, LeaseService.self, ClusterService.self, MaintenanceService.self,
         AuthService.self, EtcdLocksService.self, HealthService.self, ReflectionService.self,
-        OperationsService.self, FencesService.self, FencedLocksService.self, TopicsService.self, UniqueService.self,
+        OperationsService.self, KeysService.self, FencesService.self, FencedLocksService.self, TopicsService.self,
+        UniqueService.self,
         PartitionsService.self, MigrationService.self, UpgradeService.self, InspectService.self, AuditService.self,
         QuotasService.self, QueuesService.self, BatchService.self,
     ]

@@ -17,7 +17,7 @@ struct CallAttempts {
 /// K5 and K6: the result of a call agrees with all of its attempts.
 extension CallCheck {
     /// A second execution of these has a second effect.
-    private static let unrepeatable: [AnyMethod] = [.kvPut, .topicsPublish, .uniqueAllocate]
+    private static let unrepeatable: [AnyMethod] = [.kvPut, .keysPutWithTTL, .topicsPublish, .uniqueAllocate]
 
     /// As the log has it.
     static func loggedID(_ id: String) -> String {

@@ -19,6 +19,7 @@ extension CallCheck {
         guard case .registry(let command, _) = history.moments[moment].command,
             case .success(.registry(let whole)) = history.moments[moment].outcome?.result
         else { return }
+        if case .key = command { return try checkKeyWrite(message, at: moment, history) }
         let (isRight, transaction) = try agrees(message, command, whole.result)
         if call.method == .locksTake, case let taken = try decode(message) as TakeResponse, taken.held {
             try require(

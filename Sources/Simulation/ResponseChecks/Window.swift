@@ -84,7 +84,7 @@ package struct Window: @unchecked Sendable {
 extension Command {
     fileprivate var isAboutLeases: Bool {
         switch self {
-        case .grantLease, .revokeLease, .breakLease, .expireLeases, .registry(.hold, _): true
+        case .grantLease, .revokeLease, .breakLease, .expireLeases, .registry(.hold, _), .registry(.key, _): true
         default: false
         }
     }

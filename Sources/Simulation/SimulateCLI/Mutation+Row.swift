@@ -3,9 +3,9 @@
 
     extension Mutation {
         var row: Row {
-            let rows = [
+            let rows: [Row?] = [
                 coreRow, wholeRow, clientRow, lockRow, sweepRow, tenantRow, foundingRow, memoryRow, consumerRow,
-                failoverRow, accessRow,
+                failoverRow, accessRow, requestRow,
             ]
             guard let row = rows.compactMap({ $0 }).first else { preconditionFailure("\(id) has no row") }
             return row
@@ -335,8 +335,6 @@
                 Row("a transaction reads a key that it has deleted", whole: "library-calls", seeds: 40)
             case .reloadedCacheKeepsDeletedKeys:
                 Row("a cache keeps keys that were deleted in compacted history", whole: "cache", seeds: 40)
-            case .counterIgnoresLimitsAfterConflict:
-                Row("a counter does not check its limits after a conflict", whole: "library-calls", seeds: 40)
             case .exitCodeDependsOnFormat:
                 Row("`cas -w json` exits with 0 for a key that differs", whole: "commands", seeds: 40)
             case .exportOmitsBlocks: Row("`unique export` leaves out the blocks", whole: "commands", seeds: 60)

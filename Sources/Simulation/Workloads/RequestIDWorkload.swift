@@ -15,7 +15,7 @@ package final class RequestIDWorkload: Workload {
 
     /// Too long for a stored result.
     private static let holder = Value(String(repeating: "x", count: 4_200))
-    private let host: WorkloadHost
+    let host: WorkloadHost
     private let state = Guarded(State())
 
     package init(_ host: WorkloadHost) { self.host = host }
@@ -23,7 +23,7 @@ package final class RequestIDWorkload: Workload {
     package func work(_ worker: Worker) async throws {
         try await worker.takeTurns(every: .milliseconds(500)) {
             let order = Int(host.now / .seconds(1)) + worker.draw(below: 3)
-            switch worker.draw(below: 12) {
+            switch worker.draw(below: 16) {
             case 0..<3: try await pay(order, worker, isFenced: false)
             case 3..<5:
                 guard let token = state.value.oldToken else { return }
@@ -32,6 +32,9 @@ package final class RequestIDWorkload: Workload {
             case 7: try await ask(about: order - 2, worker.client)
             case 8 where worker.draw(below: 3) == 0: try await book(order, worker.client)
             case 10, 11: try await callTogether(order, worker)
+            case 12: try await signUp(order, worker.client)
+            case 13, 14: try await afterUpgrade { try await cache(order, worker) }
+            case 15: try await afterUpgrade { try await reserve(order, worker.client) }
             default: try await count(worker.client)
             }
         }
@@ -142,6 +145,7 @@ package final class RequestIDWorkload: Workload {
     }
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
+        try await checkSignUps(client)
         let known = state.value.revisions.keys.sorted()
         let stored = try await client.list(.prefix("orders/")).content
         for found in stored {

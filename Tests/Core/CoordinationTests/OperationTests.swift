@@ -91,17 +91,53 @@ import Testing
         #expect(code(try log.add(put(.named([2], expires: (Self.day + 30) * 1_000_000_000)))) == .limit)
     }
 
+    @Test("from level 7 the text identifies a request, and without an expiry it is kept for 13 hours")
+    func namesWithoutExpiry() throws {
+        var log = Log()
+        let id = ClientRequestID.named([1], expires: nil)
+        for command in [put(id), .operation(.settle(id))] {
+            #expect(CommandSet.current.levelNeeded(by: command.encode()[...]) == Feature.requestIDsByText.level)
+        }
+        try log.add(.raiseFeatureLevel(Feature.requestIDsByText.level))
+        log.seconds = 10
+        #expect(try log.add(put(id)).replay == .none)
+        #expect(try log.add(put(.named([1], expires: 21_000_000_000))).replay == .whole)
+        (log.seconds, log.state) = (13 * 3_600 + 9, try reopened(log.state))
+        #expect(try log.add(put(id)).replay == .whole)
+        #expect(code(try log.add(put(id, 2))) == .operationMismatch)
+        log.seconds += 1
+        #expect(try log.add(put(id)).replay == .none && log.state.operations.nameCount == 1)
+    }
+
+    @Test("the lease of a key with a TTL ends with its last key, also behind a snapshot")
+    func leaseOfKey() throws {
+        var log = Log()
+        for lease: Int64 in 1...3 {
+            try log.add(.registry(.key(KeyCommand([1], .put([], LeaseID(lease), TimeToLive(seconds: 9)))), nil))
+        }
+        log.state = try reopened(log.state)
+        #expect(log.state.leases.byDeadline.map(\.id) == [LeaseID(3)])
+        let move: [MVCC.Operation] = [
+            .deleteRange(DeleteRangeOperation(KeyRange(key: [1]))),
+            .put(PutOperation(key: [2], value: [], lease: LeaseID(3))),
+        ]
+        try log.add(.transaction(Transaction(success: move)), budget: 1)
+        #expect(log.keys(of: 3) == [[2]] && log.state.leases.count == 1)
+        try log.add(.deleteRange(DeleteRangeOperation(KeyRange(key: [1], end: [9]))))
+        #expect(log.state.leases.count == 0)
+    }
+
     @Test("a request ID survives enabling authentication, and IDs of two users do not collide")
     func users() {
         var table = ClientRequestTable()
         let id = ClientRequestID.named([1], expires: 10)
         let record = ClientRequestRecord(digest: 1, revision: .initial, result: .init(whole: []))
-        table.remember(id, of: UserName("ann"), record)
+        table.remember(id, of: UserName("ann"), record, at: 0)
         #expect(table.recall(id, of: UserName("ann"), at: 1) == .executed(record))
         #expect(table.recall(id, of: UserName("bob"), at: 1) == .unknown)
         #expect(table.recall(id, of: UserName(""), at: 1) == .executed(record))
         let early = ClientRequestID.named([2], expires: 10)
-        table.remember(early, of: UserName(""), record)
+        table.remember(early, of: UserName(""), record, at: 0)
         #expect(table.recall(early, of: UserName("bob"), at: 1) == .executed(record))
         table.forget(dueBy: 10)
         #expect(table.bytes == 0 && table.nameCount == 0)

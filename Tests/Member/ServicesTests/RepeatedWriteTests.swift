@@ -52,7 +52,7 @@ import Testing
     func expiry() throws {
         #expect(try put(as: ann, id: newID(validForMilliseconds: 86_500_000)).error?.outcome == .unknown)
         #expect(try put(as: ann, id: newID()).status == .ok)
-        #expect(try put(as: ann, id: newID(validForMilliseconds: 600_000)).error?.outcome == .unknown)
+        #expect(try put(as: ann, id: newID(validForMilliseconds: 600_000)).status == .ok)
     }
 
     @Test("nor does a repetition whose permission is revoked while it waits for the log")

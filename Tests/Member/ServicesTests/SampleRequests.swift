@@ -115,6 +115,8 @@ enum SampleRequests {
         .operationsOutcome: #"{"id":"c/1/1"}"#,
         .batchesSend: #"{"calls":[{"method":"RANGE","message":"CgF4"}]}"#,
         .fencesCheck: #"{"resource":"eA==","token":5}"#,
+        .keysAdd: #"{"key":"bg==","amount":1}"#,
+        .keysPutWithTTL: #"{"key":"eA==","value":"eA==","ttl_milliseconds":60000}"#,
         .fencesAdvance: #"{"resource":"eA==","token":5}"#,
         .queuesTake: #"{"queue":"dA==","own_ids":true,"lease":2,"mark":"\#(mark)"}"#,
         .queuesWait: #"{"queue":"dA==","own_ids":true}"#,

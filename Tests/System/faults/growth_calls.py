@@ -359,6 +359,8 @@ def small_records(bench: Bench, count: int) -> None:
     bench.put_all({"key": encode(f"a/{number}")} for number in range(count))
     fence = {"resource": encode("f0"), "token": 2}
     bench.measure("Fences/Advance", CONSTANT, fence, times=OFTEN)
+    bench.measure("Keys/Add", CONSTANT, {"key": encode("a/count"), "amount": 1}, times=OFTEN)
+    bench.measure("Keys/PutWithTTL", CONSTANT, {"key": encode("a/code"), "ttl_milliseconds": 600_000}, times=OFTEN)
     bench.measure("Fences/Check", CONSTANT, fence, times=OFTEN)
     bench.measure("Unique/Allocate", CONSTANT, {"sequence": "s0", "count": 1}, times=OFTEN)
     client = bench.measure("Operations/Open", CONSTANT, times=OFTEN)["client"]

@@ -59,6 +59,30 @@ def restart_each(step: str, cluster: Cluster, writer: Writer, server: Server) ->
         run(writer.program, "unique", "claim", "users", text, "ann", environment=variables)
 
 
+def test_request_ids_and_counters_across_the_upgrade(lab: Lab) -> None:
+    cluster = released_cluster(lab, "681333c0", size=1)
+
+    def repeat(step: str, count: int) -> None:
+        ask(cluster, "put order paid --request-id order")
+        ask(cluster, "unique claim users ann 7 --and users=anna --put account=7 --request-id sign-up")
+        ask(cluster, "queue put mail hello --request-id mail")
+        expect(f"{step}: the outcome", ask(cluster, "outcome order").split()[0], "applied")
+        expect(f"{step}: the counter", ask(cluster, "add visits").strip(), str(count))
+        versions = re.findall(r'"version":"?(\d+)', ask(cluster, "get a p -w json"))
+        expect(f"{step}: the account, the item and the order are written once", versions, ["1"] * 3)
+        brief = attempt(programs.built("holdfast"), "put", "ttl", "1", "--ttl=1h", "--endpoints", cluster.endpoints)
+        expect(f"{step}: a TTL needs level 7", "Nothing was changed" in brief.stderr, count < 3)
+
+    repeat("0.3.0", 1)
+    stop_and_upgrade(cluster)
+    cluster.start()
+    repeat("level 6", 2)
+    ask(cluster, "upgrade finish")
+    repeat("level 7", 3)
+    ask(cluster, "put later paid --request-id later")
+    ask(cluster, "put later paid --request-id later", programs.released("681333c0"))
+
+
 def test_new_directory_stops_released_programs(lab: Lab) -> None:
     member = lab.member().start()
     member.put("key")

@@ -53,7 +53,7 @@ def test_outcome_of_printed_ids_after_restore(lab: Lab) -> None:
 
 
 def test_retry_with_another_expiry(lab: Lab) -> None:
-    """The command takes another expiry every six hours."""
+    """The command of 0.3.0 takes another expiry every six hours."""
     sh = start(lab, "--quota-backend-bytes", "2000000")
     sh.wait_for_history()
     retry = (f"curl -sS -H 'Authorization: {sh.member.token}' {sh.member.url}/v3/kv/put -d @large.json "

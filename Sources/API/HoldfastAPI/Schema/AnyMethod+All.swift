@@ -6,8 +6,8 @@ extension AnyMethod {
     public static let all: [AnyMethod] = Array(
         [
             ofKV, ofWatch, ofLease, ofCluster, ofMaintenance, ofAuth, ofLock, ofElection, ofOperations, ofBatches,
-            ofFences, ofTopics, ofLocks, ofUnique, ofPartitions, ofMigration, ofUpgrade, ofInspect, ofAudit, ofQuotas,
-            ofCertificates, ofQueues, ofHealth, ofReflection,
+            ofKeys, ofFences, ofTopics, ofLocks, ofUnique, ofPartitions, ofMigration, ofUpgrade, ofInspect, ofAudit,
+            ofQuotas, ofCertificates, ofQueues, ofHealth, ofReflection,
         ].joined())
 
     /// The full names of a method's request and response messages in ``APISchema``. For a stream, these are the types of each message.

@@ -32,6 +32,9 @@ enum FixedErrors {
         ("holdfast: the response would take …", .split, true),
         ("holdfast: the write was applied …", .giveUp, false),
         ("holdfast: this needs feature level …", .featureLevel, true),
+        // They need an expiry in a request ID.
+        ("holdfast: holdfast-request-id must be …", .featureLevel, true),
+        ("holdfast: id must be the holdfast-request-id of the write", .featureLevel, true),
         ("holdfast: … needs feature level …: run `holdfast upgrade finish`", .featureLevel, true),
     ]
 

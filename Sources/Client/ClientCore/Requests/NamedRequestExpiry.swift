@@ -1,6 +1,6 @@
-/// The expiry of a request ID that the application has chosen.
+/// The expiry of a request ID that the application has chosen, for clusters below feature level 7.
 ///
-/// The cluster rejects an ID that comes again with another expiry, and a program that has restarted knows only the name. So expiries are
+/// Such a cluster rejects an ID that comes again with another expiry, and a program that has restarted knows only the name. So expiries are
 /// multiples of six hours of cluster time. A request uses the third one from now; if that is rejected, its first attempt has used one of the two before.
 public enum NamedRequestExpiry {
     public static let stepMilliseconds: UInt64 = 6 * 3_600_000

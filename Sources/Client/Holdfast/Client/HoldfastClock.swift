@@ -48,7 +48,7 @@ extension HoldfastClient {
 
 extension Duration {
     /// Rounded up.
-    var wholeMilliseconds: UInt64 { (nanoseconds + 999_999) / 1_000_000 }
+    package var wholeMilliseconds: UInt64 { (nanoseconds + 999_999) / 1_000_000 }
 
     /// A random part of this duration, so that clients do not retry in step.
     func randomPart(atLeast share: Double) -> Duration {

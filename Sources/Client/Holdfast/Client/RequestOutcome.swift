@@ -43,6 +43,9 @@ extension RequestReport {
             return
         }
         self.init(outcome: .applied(Revision(response.revision)), result: response.result)
+        if response.responseType == AddResponse.name, (try? AddResponse(decoding: response.result))?.added == false {
+            (outcome, rejection) = (.notApplied, "the sum would leave the limits")
+        }
         // That is also the type for a change of a registry whose transaction has failed.
         guard response.responseType == "etcdserverpb.TxnResponse" else { return }
         let transaction = try TxnResponse(attached: response.result)
@@ -80,6 +83,11 @@ extension HoldfastClient {
     package func report(on request: RequestID) async throws(HoldfastError) -> RequestReport {
         guard request.isNamed else { return try RequestReport(await outcome(ofText: request.text)) }
         guard !request.isTooOld else { return RequestReport(outcome: .forgotten) }
+        if request.canOmitExpiry {
+            do throws(HoldfastError) { return try RequestReport(await outcome(ofText: request.text)) } catch {
+                guard error.lacksFeatureLevel else { throw error }
+            }
+        }
         return try await withEachExpiry(of: request, orElse: RequestReport(outcome: .forgotten)) {
             id throws(HoldfastError) in
             let response = try await outcome(ofText: id.textWithExpiry)
@@ -96,10 +104,27 @@ extension HoldfastClient {
 
     /// Sends a write with an ID of the application.
     func perform(_ request: CallRequest, named id: RequestID) async throws(HoldfastError) -> CallResponse {
-        try await write(named: id) { id throws(HoldfastError) in
+        func send(as text: String) async throws(HoldfastError) -> CallResponse {
             var request = request
-            request.namedID = id.textWithExpiry
+            request.namedID = text
             return try await performAtRate(request)
+        }
+        if id.canOmitExpiry, id.hasValidName, !id.isTooOld {
+            do throws(HoldfastError) {
+                if try await checksRequestIDs() { return try await send(as: id.text) }
+            } catch {
+                guard error.lacksFeatureLevel else { throw error.of(id) }
+            }
+        }
+        return try await write(named: id) { id throws(HoldfastError) in try await send(as: id.textWithExpiry) }
+    }
+
+    /// etcd would ignore them.
+    private func checksRequestIDs() async throws(HoldfastError) -> Bool {
+        do throws(HoldfastError) { return try await knowsTokens() } catch var error {
+            // This call has written nothing, but another one with the ID may have.
+            error.outcome = .unknown
+            throw error
         }
     }
 
@@ -130,12 +155,7 @@ extension HoldfastClient {
                 failure.outcome = .unknown
             }
         }
-        if failure.code == .requestMismatch {
-            failure.outcome = .notApplied
-            failure.message = "request ID \(id) was used before, for a write with other contents"
-        }
-        failure.request = id
-        throw failure
+        throw failure.of(id)
     }
 
     /// Calls `attempt` with each expiry that the ID may have had, until it returns a result.
@@ -158,7 +178,25 @@ extension HoldfastClient {
     }
 }
 
+extension HoldfastError {
+    /// The error of a write with an ID of the application.
+    fileprivate func of(_ id: RequestID) -> HoldfastError {
+        var error = self
+        // It may have sent nothing, but another call with the ID may have.
+        if kind == .cancelled { error.outcome = .unknown }
+        if code == .requestMismatch {
+            error.outcome = .notApplied
+            error.message = "request ID \(id) was used before, for a write with other contents"
+        }
+        error.request = id
+        return error
+    }
+}
+
 extension RequestID {
+    /// A member would take such a part of the name for the expiry.
+    fileprivate var canOmitExpiry: Bool { expiry == nil && text.utf8.firstRange(of: ";expires=".utf8) == nil }
+
     fileprivate var textWithExpiry: String { "\(text);expires=\(expiry ?? 0)" }
 
     fileprivate var isTooOld: Bool {

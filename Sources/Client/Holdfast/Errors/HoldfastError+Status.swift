@@ -10,6 +10,7 @@ extension HoldfastError {
         let code = details.map { Code($0.reason) } ?? Code(meaning)
         self.init(code, mayBeApplied ? .unknown : .notApplied, meaning.status.message)
         (current, errorClass, etcdError) = (details?.current, meaning.errorClass, meaning.etcdError)
+        takenParts = details?.takenParts ?? []
     }
 
     /// Creates the error for the reason of a canceled watch.

@@ -44,6 +44,8 @@ public struct HoldfastError: Error, Sendable {
     package var isLockBusy = false
     /// Such as `the destination`, in a command with two clusters.
     package var clusterRole: String?
+    /// Set for ``Code/taken``: the changes of the request, counted from 1, that have met another owner.
+    var takenParts: [Int] = []
     /// Set for ``Code/permissionDenied``.
     package var denied: DeniedRequest?
 

@@ -1,4 +1,5 @@
 internal import EtcdAPI
+internal import HoldfastAPI
 
 extension HoldfastClient {
     /// Reads a key. The content is nil if the key does not exist.
@@ -72,6 +73,24 @@ extension HoldfastClient {
         let request = PutRequest(key: key.bytes, value: value.bytes, lease: lease?.number ?? 0)
         let response: PutResponse = try await write(.kvPut, request, id: id)
         return revision(response.header)
+    }
+
+    /// Sets the value of a key that is deleted after a time. The next write of the key replaces the time, or removes it.
+    ///
+    /// The key gets a lease of its own, which ends when the key is deleted or replaced. It needs feature level 7; etcd does not support it.
+    ///
+    /// - Parameter timeToLive: it is raised to the shortest TTL of a lease, which is 2 seconds by default.
+    @discardableResult
+    public func put(_ key: Key, _ value: Value, timeToLive: Duration, id: RequestID? = nil) async throws(HoldfastError)
+        -> Revision
+    {
+        guard timeToLive > .zero else {
+            throw HoldfastError(.invalidArgument, .notApplied, "a key cannot live for \(timeToLive)")
+        }
+        var request = PutWithTTLRequest()
+        (request.key, request.value) = (absolute(key).bytes, value.bytes)
+        request.ttlMilliseconds = timeToLive.wholeMilliseconds
+        return revision(try await write(.keysPutWithTTL, request, id: id).header)
     }
 
     /// Deletes keys. A string literal means a single key; use ``KeyRange/prefix(_:)`` for several.

@@ -45,10 +45,10 @@ public struct UniqueNames: Sendable {
         replacingMetadata metadata: Value?,
         id: RequestID?
     ) async throws(HoldfastError) -> ClaimOutcome {
-        var change = change(.claim, value, owner)
-        change.lease = lease?.number ?? 0
-        change.milliseconds = try Self.milliseconds(lasting: time)
-        (change.metadata, change.replacesMetadata) = (metadata?.bytes ?? [], metadata?.bytes.isEmpty == true)
+        var request = ClaimRequest(
+            value, in: namespace, for: owner, lease: lease, lasting: time, metadata: metadata ?? "")
+        request.replacesMetadata = metadata?.bytes.isEmpty == true
+        let change = try request.change()
         do throws(HoldfastError) {
             guard let claim = try await make(change, id: id) else {
                 throw HoldfastError(.failed, .unknown, "invalid response from the member: the claim is missing in it")
@@ -79,7 +79,7 @@ public struct UniqueNames: Sendable {
     }
 
     /// In a request, 0 makes the claim permanent.
-    private static func milliseconds(lasting time: Duration?) throws(HoldfastError) -> UInt64 {
+    static func milliseconds(lasting time: Duration?) throws(HoldfastError) -> UInt64 {
         guard let time else { return 0 }
         guard time > .zero else {
             throw HoldfastError(.invalidArgument, .notApplied, "a claim cannot last \(time); nil makes it permanent")

@@ -1,6 +1,5 @@
-#if Mutations
-    internal import Mutations
-#endif
+internal import EtcdAPI
+internal import HoldfastAPI
 
 /// A number to which many clients can add. Get it with ``HoldfastClient/counter(_:)``.
 public struct Counter: Sendable {
@@ -11,9 +10,11 @@ public struct Counter: Sendable {
     public func value() async throws(HoldfastError) -> Int { try Self.number(try await client.get(key).content) }
 
     /// Adds an amount exactly once, and returns the new value.
+    ///
+    /// - Parameter id: a repeated addition with this ID changes nothing, and has the result of the first one.
     @discardableResult
-    public func add(_ amount: Int = 1) async throws(HoldfastError) -> Int {
-        guard let sum = try await add(amount, within: .min ... .max) else {
+    public func add(_ amount: Int = 1, id: RequestID? = nil) async throws(HoldfastError) -> Int {
+        guard let sum = try await add(amount, within: .min ... .max, id: id) else {
             throw HoldfastError(.limit, .notApplied, "counter \(key) cannot hold the sum")
         }
         return sum
@@ -22,24 +23,35 @@ public struct Counter: Sendable {
     /// Adds an amount exactly once, unless the sum would leave the limits, as for stock or a quota. Returns the new value; nil if nothing was added.
     ///
     /// A counter that is outside the limits may still move toward them.
-    public func add(_ amount: Int, within limits: ClosedRange<Int>) async throws(HoldfastError) -> Int? {
+    public func add(_ amount: Int, within limits: ClosedRange<Int>, id: RequestID? = nil) async throws(HoldfastError)
+        -> Int?
+    {
+        var request = AddRequest()
+        (request.key, request.amount) = (client.absolute(key).bytes, Int64(amount))
+        (request.minimum, request.maximum) = (String(limits.lowerBound), String(limits.upperBound))
+        do throws(HoldfastError) {
+            let response = try await client.write(.keysAdd, request, id: id)
+            return response.added ? Int(response.value) : nil
+        } catch var error {
+            if error.code == .exists {
+                (error.code, error.message) = (.failedPrecondition, "\(key) is not a counter: its value is no number")
+            }
+            guard error.lacksUpdates, error.outcome == .notApplied, id == nil else { throw error }
+        }
+        return try await addByComparing(amount, within: limits)
+    }
+
+    /// For etcd, and for a cluster below feature level 7.
+    private func addByComparing(_ amount: Int, within limits: ClosedRange<Int>) async throws(HoldfastError) -> Int? {
         var known = try await client.get(key).content
         while true {
             let (sum, overflow) = try Self.number(known).addingReportingOverflow(amount)
             guard !overflow, amount < 0 ? sum >= limits.lowerBound : sum <= limits.upperBound else { return nil }
-            #if Mutations
-                if known?.lease != nil, hasMutation(.counterDropsLease) { known?.lease = nil }
-            #endif
             let expected = known.map { Expectation.revision($0.modified) } ?? .missing
             switch try await client.compareAndSet(key, expected: expected, to: Value("\(sum)"), lease: known?.lease) {
             case .set: return sum
             case .otherwise(let current): known = current
             }
-            #if Mutations
-                if limits != .min ... .max, hasMutation(.counterIgnoresLimitsAfterConflict) {
-                    return try await add(amount)
-                }
-            #endif
         }
     }
 

@@ -47,6 +47,13 @@ extension HoldfastClient {
     ) async throws(HoldfastError) -> Revision { try await put(key.asKey, value.asValue, lease: lease, id: id) }
 
     @discardableResult @_disfavoredOverload
+    public func put(
+        _ key: some KeyConvertible, _ value: some ValueConvertible, timeToLive: Duration, id: RequestID? = nil
+    ) async throws(HoldfastError) -> Revision {
+        try await put(key.asKey, value.asValue, timeToLive: timeToLive, id: id)
+    }
+
+    @discardableResult @_disfavoredOverload
     public func delete(_ key: some KeyConvertible, id: RequestID? = nil) async throws(HoldfastError) -> Read<Int> {
         try await delete(KeyRange.key(key.asKey), id: id)
     }

@@ -1,11 +1,14 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import HoldfastAPI
 
 /// `put`: sets a key.
 struct PutCommand: ResponseCommand {
     static let lease = Flag(
         "lease", .leaseOrNone,
         "ID of a lease, as `holdfast lease grant` prints it; the key is deleted when the lease expires")
+    private static let timeToLive = Flag(
+        "ttl", .durationOrSeconds, "delete the key after this time, unless it is written again")
     static let previous = Flag("prev-kv", "also print the previous key and value")
     private static let ignoresValue = Flag(
         "ignore-value", "keep the current value of the key, and change only its lease")
@@ -17,10 +20,11 @@ struct PutCommand: ResponseCommand {
             Without VALUE, or with -, reads the value from standard input, unchanged even with --hex or --base64. Empty input is an error: to store an empty value, write "".
             Put -- before a value that begins with -.
             """,
-        flags: [lease, previous, ignoresValue, ignoresLease, OutcomeCommand.flag],
+        flags: [lease, timeToLive, previous, ignoresValue, ignoresLease, OutcomeCommand.flag],
         examples: [
             .init("put config/region eu", "store a text"),
             .init("put config/certificate < server.pem", "store the contents of a file"),
+            .init("put codes/ann 4711 --ttl 10m", "deleted after ten minutes"),
             .init(
                 "put workers/7 busy --lease 32695410dcc0ca06",
                 "deleted when the lease expires; `holdfast lease grant 60` makes one"),
@@ -30,12 +34,17 @@ struct PutCommand: ResponseCommand {
     /// The request. Has no value yet if the value comes from standard input.
     private(set) var request: PutRequest
     let readsInput: Bool
+    let timeToLive: Duration?
     let requestID: RequestID?
 
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
         requestID = try line.value(of: OutcomeCommand.flag)
+        timeToLive = try line.value(of: Self.timeToLive)
+        for other in [Self.lease, Self.previous, Self.ignoresValue, Self.ignoresLease] as [any FlagDescription] {
+            try line.reject([Self.timeToLive, other])
+        }
         request = PutRequest(key: try line.bytes(0))
         guard !request.key.isEmpty else { throw line.problem("KEY is empty") }
         request.lease = try line.value(of: Self.lease)??.number ?? 0
@@ -63,7 +72,12 @@ struct PutCommand: ResponseCommand {
             }
         }
         let sent = request
-        let response: PutResponse = try await context.withClient { try await $0.change(.kvPut, sent, id: requestID) }
+        let response: PutResponse = try await context.withClient { client in
+            guard let timeToLive else { return try await client.change(.kvPut, sent, id: requestID) }
+            var put = PutWithTTLRequest()
+            (put.key, put.value, put.ttlMilliseconds) = (sent.key, sent.value, timeToLive.wholeMilliseconds)
+            return PutResponse(header: try await client.change(.keysPutWithTTL, put, id: requestID).header)
+        }
         let notation = context.notation
         try context.show(
             response, Self.lines(response, notation),

@@ -11,6 +11,7 @@ struct CommandTable: Sendable {
                 "Keys",
                 [
                     GetCommand.entry, PutCommand.entry, DeleteCommand.entry, CompareAndSetCommand.entry,
+                    AddCommand.entry,
                     TransactionCommand.entry, OutcomeCommand.entry, CompactCommand.entry,
                 ]
             ),

@@ -85,6 +85,8 @@ struct NeededPermission {
         switch method {
         case .kvRange: return all(of: .range(try RangeRequest(decoding: message)))
         case .kvPut: return all(of: .put(try PutRequest(decoding: message, limits: .response)))
+        case .keysAdd: return [Self(.readWrite, try AddRequest(decoding: message).key)]
+        case .keysPutWithTTL: return [Self(.write, try PutWithTTLRequest(decoding: message, limits: .response).key)]
         case .kvDeleteRange: return all(of: .deleteRange(try DeleteRangeRequest(decoding: message)))
         case .kvTxn: return all(of: .txn(try TxnRequest(decoding: message, limits: .response)))
         case .watch:
@@ -122,11 +124,14 @@ struct NeededPermission {
             let request = try JoinConsumersRequest(decoding: message)
             return of(.group, request.group, .readWrite) + of(.consume, request.topic, .readWrite)
         case .uniqueChange:
-            return try ChangeClaimsRequest(decoding: message, limits: .response).changes.flatMap {
-                [.block, .unblock, .quarantine].contains($0.action)
-                    ? [Self(.readWrite, prefix: "\0holdfast/unique/b/\($0.namespace)/")]
-                    : of(.namespace, $0.namespace, access)
-            }
+            let request = try ChangeClaimsRequest(decoding: message, limits: .response)
+            let writes = all(of: .txn(try TxnRequest(decoding: request.transaction, limits: .response)))
+            return writes
+                + request.changes.flatMap {
+                    [.block, .unblock, .quarantine].contains($0.action)
+                        ? [Self(.readWrite, prefix: "\0holdfast/unique/b/\($0.namespace)/")]
+                        : of(.namespace, $0.namespace, access)
+                }
         case .uniqueAllocate: return [Self(.readWrite, Array("\0holdfast/unique/s/\(try name())".utf8))]
         case .uniqueDefine, .uniqueUpdate:
             let namespace =

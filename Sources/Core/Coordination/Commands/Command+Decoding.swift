@@ -102,7 +102,7 @@ extension Command {
             guard let id = conditions.operation, conditions.fences.isEmpty else { throw CommandReader.Malformed() }
             return .operation(.settle(id))
         case .fence, .hold, .topic, .unique, .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor,
-            .consumerJoin, .batchCommit,
+            .consumerJoin, .batchCommit, .key,
             .nameRules, .topicUpdate, .partitionUpdate, .namespaceUpdate, .oneLock, .deadline:
             let hasTransaction = try reader.flags(1) != 0
             guard let command = try RegistryCommand(kind, &reader) else { throw CommandReader.Malformed() }

@@ -32,7 +32,7 @@ extension RegistryCommand {
             case .remove, .release, .leave: false
             case .configure, .update, .join, .succeed, .decide, .propose: true
             }
-        case .fence, .hold(.acquire), .hold(.take), .topic(.configure), .topic(.update), .topic(.publish),
+        case .key, .fence, .hold(.acquire), .hold(.take), .topic(.configure), .topic(.update), .topic(.publish),
             .unique(.submit),
             .unique(.allocate),
             .unique(.define), .unique(.update),

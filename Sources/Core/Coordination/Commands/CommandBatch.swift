@@ -16,8 +16,7 @@ public enum CommandBatch {
             while let kind = (try? reader.byte()).flatMap(CommandFormat.Kind.init), (try? reader.byte()) != nil {
                 switch kind {
                 case .put, .deleteRange, .transaction, .compact, .grantLease, .revokeLease, .conditional, .fence,
-                    .topic, .batchCommit,
-                    .hold, .unique, .partitions, .oneLock:
+                    .topic, .batchCommit, .hold, .unique, .partitions, .oneLock, .key:
                     return true
                 case .authorised, .certified, .attributed:
                     guard reader.skipsToCommand(behind: kind) else { return false }

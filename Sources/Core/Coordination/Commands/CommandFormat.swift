@@ -77,6 +77,7 @@ enum CommandFormat {
         case namespaceUpdate = 78
         case oneLock = 79
         case deadline = 80
+        case key = 81
     }
 
     enum OperationKind: UInt8 {
@@ -106,7 +107,7 @@ enum CommandFormat {
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
             .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys, .topicUpdate,
             .partitionUpdate, .quotaUpdate, .namespaceUpdate, .breakLease, .oneLock, .deadline, .certified,
-            .revokeCertificate, .acceptCertificate, .noteCertificate, .memberRequest:
+            .revokeCertificate, .acceptCertificate, .noteCertificate, .memberRequest, .key:
             1
         }
     }
@@ -130,6 +131,7 @@ enum CommandFormat {
         case .consumerJoin, .batchCommit: Feature.consumerGroups.level
         case .breakLease, .oneLock: Feature.oneLock.level
         case .deadline: Feature.deadlines.level
+        case .key: Feature.keyCommands.level
         case .certified, .revokeCertificate, .acceptCertificate, .noteCertificate, .memberRequest:
             Feature.accessRecord.level
         }

@@ -49,7 +49,13 @@ public struct CommandSet: Hashable, Sendable {
             var needed: UInt32 = 0
             while let kind = (try? reader.byte()).flatMap(CommandFormat.Kind.init(rawValue:)) {
                 needed = max(needed, levelNeeded(by: kind))
-                guard (try? reader.byte()) != nil, reader.skipsToCommand(behind: kind) else { break }
+                guard (try? reader.byte()) != nil else { break }
+                if kind == .conditional || kind == .settleOperation,
+                    reader.cursor.rest.first == Conditions.withoutExpiry
+                {
+                    needed = max(needed, Feature.requestIDsByText.level)
+                }
+                guard reader.skipsToCommand(behind: kind) else { break }
             }
             return needed
         }

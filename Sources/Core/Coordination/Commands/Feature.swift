@@ -14,6 +14,10 @@ public enum Feature: CaseIterable, Sendable {
     case oneLock
     /// The leader ends delays and old messages when their ``Deadline`` is due.
     case deadlines
+    /// A ``KeyCommand`` adds to a number, or puts a key with a lease of its own.
+    case keyCommands
+    /// The text of a named request ID identifies its request. It needs no expiry, and a repetition may have another one.
+    case requestIDsByText
     /// Changes of users, roles, quotas, alarms and members carry their fencing tokens into the log, or to the leader.
     case fencedAdministration
     /// A takeover records the first site among its ``Ancestors``, and a mirror's report has the origin of its ``Cursor``.
@@ -42,6 +46,7 @@ public enum Feature: CaseIterable, Sendable {
     public var level: UInt32 {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
+            .keyCommands, .requestIDsByText,
             .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion,
             .newCopyBesideOld, .defaultRetention, .accessRecord:
             7

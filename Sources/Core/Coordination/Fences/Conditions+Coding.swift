@@ -3,9 +3,9 @@ internal import MVCC
 
 /// The format of the conditions before a command.
 ///
-///     flags: 1 issued id · 2 named id
+///     flags: 1 issued id · 2 named id · 3 named id without an expiry
 ///     issued: client · sequence · acknowledged (varints) · digest (8 bytes)
-///     named:  text · expires (varint) · digest (8 bytes)
+///     named:  text · expires (varint) if it has one · digest (8 bytes)
 ///     count of fences · of each: kind (1 byte) · name or lease · token
 extension Conditions {
     private enum ResourceKind: UInt8 {
@@ -16,6 +16,9 @@ extension Conditions {
         case partition = 5
         case item = 6
     }
+
+    /// The first byte of conditions that need ``Feature/requestIDsByText``.
+    static let withoutExpiry: UInt8 = 3
 
     /// - Parameter kind: the command that they are a part of.
     func encode(to bytes: inout [UInt8], after kind: CommandFormat.Kind) {
@@ -31,9 +34,9 @@ extension Conditions {
                 writer.writeVarint(acknowledged)
                 writer.writeBigEndian(digest)
             case .named(let text, let expires):
-                writer.write(2)
+                writer.write(expires == nil ? Self.withoutExpiry : 2)
                 writer.writeLengthPrefixed(text)
-                writer.writeVarint(expires)
+                if let expires { writer.writeVarint(expires) }
                 writer.writeBigEndian(digest)
             }
             writer.write(UInt8(fences.count))
@@ -80,6 +83,9 @@ extension Conditions {
             digest = try reader.bigEndian(UInt64.self)
         case 2:
             operation = .named(try reader.bytes(), expires: try reader.varint())
+            digest = try reader.bigEndian(UInt64.self)
+        case Self.withoutExpiry:
+            operation = .named(try reader.bytes(), expires: nil)
             digest = try reader.bigEndian(UInt64.self)
         default: throw CommandReader.Malformed()
         }

@@ -9,6 +9,8 @@ public struct Lease: Hashable, Sendable {
     public var isDeferred: Bool
     /// Whether its tokens are stale, and it cannot be renewed. See ``Command/breakLease(_:)``.
     public var isBroken = false
+    /// Whether it ends with the write that deletes or replaces its last key. See ``KeyCommand``.
+    public var endsWithKeys = false
 
     init(generation: UInt64, timeToLive: TimeToLive, deadline: UInt64, isDeferred: Bool = false) {
         self.generation = generation

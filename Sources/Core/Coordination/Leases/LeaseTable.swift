@@ -20,6 +20,8 @@ public struct LeaseTable: Sendable {
     private var wheel = DeadlineWheel()
     /// Grants whose slot has passed, and which may be due.
     private var passed: [LeaseGrant] = []
+    /// Leases with ``Lease/endsWithKeys`` that have lost a key in the current write.
+    private(set) var vacated: [LeaseID] = []
 
     /// Leases that have ended since the wheel was built. It keeps their grants until their deadlines, which may be years away.
     private var ended = 0
@@ -64,11 +66,13 @@ public struct LeaseTable: Sendable {
     // MARK: Changes
 
     /// Grants a lease; nil if the ID is in use.
-    mutating func grant(_ id: LeaseID, _ timeToLive: TimeToLive, at stamp: UInt64) -> Lease? {
+    mutating func grant(_ id: LeaseID, _ timeToLive: TimeToLive, at stamp: UInt64, endsWithKeys: Bool = false) -> Lease?
+    {
         guard self[id] == nil else { return nil }
         grants += 1
-        let lease = Lease(
+        var lease = Lease(
             generation: grants, timeToLive: timeToLive, deadline: Lease.deadline(timeToLive, from: stamp))
+        lease.endsWithKeys = endsWithKeys
         insert(id, lease)
         counts.granted &+= 1
         return lease
@@ -142,9 +146,27 @@ public struct LeaseTable: Sendable {
     var scheduledCount: Int { wheel.count }
 
     /// Updates the keys of leases after a write.
-    mutating func note(_ change: ChangeSummary, of key: [UInt8]) { attached.note(change, of: key) }
+    mutating func note(_ change: ChangeSummary, of key: [UInt8]) {
+        attached.note(change, of: key)
+        if let old = change.previous?.lease, old != .none, old != change.current?.lease, self[old]?.endsWithKeys == true
+        {
+            vacated.append(old)
+        }
+    }
 
     mutating func noteIfAdjacentDeletions(_ changes: [Change]) -> Bool { attached.noteIfAdjacentDeletions(changes) }
+
+    /// Call this when a write is complete: a later change of the same write may have attached another key.
+    mutating func endVacated() {
+        defer { vacated = [] }
+        #if Mutations
+            if hasMutation(.leaseOutlivesItsKey) { return }
+        #endif
+        for id in vacated where self[id] != nil && attached.count(of: id) == 0 {
+            remove(id)
+            counts.revoked &+= 1
+        }
+    }
 
     mutating func attach(_ keys: LeasedKeys) { attached = keys }
 

@@ -6,7 +6,7 @@ struct RegistryWork: Sendable {
     var result: RegistryOutput
     /// Whether a client's transaction is executed together with the changes.
     var hasTransaction: Bool
-    /// The lease that a ``LockTake`` grants. Readers must not see it before the changes.
+    /// The lease that a ``LockTake`` or a ``KeyCommand`` grants. Readers must not see it before the changes.
     var grant: (lease: LeaseID, timeToLive: TimeToLive)?
 
     func commandResult(_ response: WriteResult) -> CommandResult {
@@ -90,13 +90,17 @@ extension CoordinationState {
             default: break
             }
         case .deadline(.due(let deadline)): deadlines.add(deadline, at: 0)
-        case .fence, .topic, .unique, .deadline: break
+        case .key, .fence, .topic, .unique, .deadline: break
         }
     }
 
     /// The client of a ``LockTake`` counts the TTL from its request, also if an earlier one has granted the lease.
     mutating func grantOrRenew(_ grant: (lease: LeaseID, timeToLive: TimeToLive), at place: Place) {
-        guard leases.grant(grant.lease, grant.timeToLive, at: time(at: place)) == nil else { return }
+        var isOfKey = false
+        if case .registry(let work) = place.purpose, case .key = work.result { isOfKey = true }
+        guard leases.grant(grant.lease, grant.timeToLive, at: time(at: place), endsWithKeys: isOfKey) == nil else {
+            return
+        }
         _ = leases.renew(grant.lease, at: time(at: place))
     }
 
@@ -124,6 +128,8 @@ extension RegistryCommand {
     fileprivate var grant: (lease: LeaseID, timeToLive: TimeToLive)? {
         if case .hold(.take(let take)) = self, let timeToLive = take.timeToLive {
             (take.lease, timeToLive)
+        } else if case .key(let command) = self, case .put(_, let lease, let timeToLive) = command.action {
+            (lease, timeToLive)
         } else {
             nil
         }
@@ -146,13 +152,14 @@ extension RegistryCommand {
     /// Locks and fences change thousands of times a second, and would displace all other records within seconds.
     private var isAudited: Bool {
         switch self {
-        case .topic(.publish), .topic(.commit), .hold, .fence, .unique(.convert), .deadline: false
+        case .topic(.publish), .topic(.commit), .hold, .fence, .key, .unique(.convert), .deadline: false
         case .topic(.configure), .topic(.update), .topic(.delete), .unique, .partitions: true
         }
     }
 
     private func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
         switch self {
+        case .key(let command): command.decide(in: registry, hasTransaction: hasTransaction)
         case .fence(let advance): advance.decide(in: registry)
         case .hold(let command): command.decide(in: registry, hasTransaction: hasTransaction)
         case .deadline(let command): command.decide(in: registry)

@@ -5,6 +5,7 @@ internal import MVCC
 extension RegistryCommand {
     var kind: CommandFormat.Kind {
         switch self {
+        case .key: .key
         case .fence: .fence
         case .hold(let command): command.kind
         case .topic(.update): .topicUpdate
@@ -18,6 +19,7 @@ extension RegistryCommand {
 
     func encode(to bytes: inout [UInt8]) {
         switch self {
+        case .key(let command): command.encode(to: &bytes)
         case .fence(let advance):
             bytes.appendLengthPrefixed(advance.resource)
             bytes.append(signed: advance.token)
@@ -32,6 +34,7 @@ extension RegistryCommand {
     /// Nil for kinds that do not belong to a registry.
     init?(_ kind: CommandFormat.Kind, _ reader: inout CommandReader) throws(CommandReader.Malformed) {
         switch kind {
+        case .key: self = .key(try KeyCommand(&reader))
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
         case .deadline: self = .deadline(try DeadlineCommand(&reader))
         case .hold, .keepLock, .oneLock: self = .hold(try FencedLockCommand(&reader))
@@ -47,6 +50,7 @@ extension RegistryCommand {
     /// The key for the permission check: a user who may write this key may send the command.
     var subject: [UInt8] {
         switch self {
+        case .key(let command): command.key
         case .fence(let advance): FenceAdvance.key(of: advance.resource)
         case .hold(let command): command.names.first?.range.key ?? []
         case .deadline: Recovery.key
@@ -60,6 +64,7 @@ extension RegistryCommand {
     func allEffects(_ permitted: (KeyAccess) -> Bool) -> Bool {
         func mayWrite() -> Bool { permitted(.writes(KeyRange(key: subject))) }
         return switch self {
+        case .key(let command): command.allEffects(permitted)
         case .unique(let command): command.allEffects(permitted)
         case .hold(let command): command.allEffects(permitted)
         case .partitions(let command):
@@ -86,6 +91,9 @@ extension FencedLockCommand {
 extension RegistryOutput {
     func encode(to bytes: inout [UInt8]) {
         switch self {
+        case .key(let result):
+            bytes.append(CommandFormat.Kind.key.rawValue)
+            result.encode(to: &bytes)
         case .fence(let token):
             bytes.append(CommandFormat.Kind.fence.rawValue)
             bytes.append(signed: token)
@@ -106,6 +114,7 @@ extension RegistryOutput {
 
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         switch CommandFormat.Kind(rawValue: try reader.byte()) {
+        case .key: self = .key(try KeyResult(&reader))
         case .fence: self = .fence(try reader.signed())
         case .hold: self = .hold(try FencedLockResult(&reader))
         case .topic: self = .topic(try TopicResult(&reader))

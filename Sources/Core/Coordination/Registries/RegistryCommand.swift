@@ -3,6 +3,8 @@ public import MVCC
 
 /// A client's request to a registry. Registries are the parts of the ``SystemKeyspace``, which change only by their own rules.
 public enum RegistryCommand: Hashable, Sendable {
+    /// It changes a user's key, but is decided in the same way.
+    case key(KeyCommand)
     case fence(FenceAdvance)
     case hold(FencedLockCommand)
     case topic(TopicCommand)
@@ -13,6 +15,7 @@ public enum RegistryCommand: Hashable, Sendable {
 
 /// The result of a registry's command that succeeded.
 public enum RegistryOutput: Hashable, Sendable {
+    case key(KeyResult)
     /// The highest token that was used for the resource.
     case fence(Int64)
     case hold(FencedLockResult)

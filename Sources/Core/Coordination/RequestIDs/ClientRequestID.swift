@@ -5,7 +5,8 @@ public enum ClientRequestID: Hashable, Sendable {
     /// A sequence number of a client whose ID the cluster has issued. It is executed at most once in the lifetime of the cluster.
     case issued(client: UInt64, sequence: UInt64)
     /// A text that the client chose. It is valid until a moment of cluster time (in nanoseconds), and rejected from then on.
-    case named([UInt8], expires: UInt64)
+    /// Without one its result is stored for ``ClientRequestLimits/keptNanoseconds``, and afterwards the text counts as new.
+    case named([UInt8], expires: UInt64?)
 
     func add(to hash: inout StableHash) {
         switch self {
@@ -14,7 +15,7 @@ public enum ClientRequestID: Hashable, Sendable {
             hash.add(sequence)
         case .named(let text, let expires):
             hash.add(text)
-            hash.add(expires)
+            hash.add(expires ?? 0)
         }
     }
 }
@@ -25,7 +26,7 @@ extension ClientRequestID: CustomStringConvertible {
         switch self {
         case .issued(let client, let sequence): "c/\(client)/\(sequence)"
         case .named(let text, let expires):
-            "u/\(String(decoding: text, as: UTF8.self));expires=\(expires / 1_000_000)"
+            "u/\(String(decoding: text, as: UTF8.self))" + (expires.map { ";expires=\($0 / 1_000_000)" } ?? "")
         }
     }
 

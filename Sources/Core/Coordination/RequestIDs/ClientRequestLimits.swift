@@ -12,6 +12,8 @@ public enum ClientRequestLimits {
     public static let nameBytesMax = 128
     /// How far in the future a named request can expire, in cluster time: one day.
     public static let lifetimeNanoseconds: UInt64 = 86_400_000_000_000
+    /// How long the result of a named request without an expiry is stored: the 12 hours that clients rely on, and one for their retries and clocks.
+    public static let keptNanoseconds: UInt64 = 13 * 3_600_000_000_000
     /// Bytes of a stored result. If a result is longer, the keys and values that were read are omitted.
     public static let responseBytesMax = 4_096
     /// Bytes of all stored results, with ``recordBytes`` for each. Beyond this, new requests with an ID are rejected.

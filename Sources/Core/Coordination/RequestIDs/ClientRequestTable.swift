@@ -73,9 +73,9 @@ public struct ClientRequestTable: Sendable {
         if case .executed = recall(id, of: user, at: time) { true } else { false }
     }
 
-    /// The error for an ID whose name is stored with another expiry.
+    /// The error for an ID whose name is stored with another expiry. It applies below ``Feature/requestIDsByText``.
     public func mismatch(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> RegistryError? {
-        guard case .rejected(let error) = recall(id, of: user, at: time) else { return nil }
+        guard case .rejected(let error) = recall(id, of: user, at: time, matchesExpiry: true) else { return nil }
         return error.code == .operationMismatch ? error : nil
     }
 
@@ -83,7 +83,10 @@ public struct ClientRequestTable: Sendable {
     public var nameCount: Int { names.count }
 
     /// Looks up a request for the user who sends it.
-    func recall(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> Recollection {
+    ///
+    /// - Parameter matchesExpiry: whether a named ID is rejected if it is stored with another expiry.
+    func recall(_ id: ClientRequestID, of user: UserName, at time: UInt64, matchesExpiry: Bool = false) -> Recollection
+    {
         switch id {
         case .issued(let number, let sequence):
             #if Mutations
@@ -97,7 +100,8 @@ public struct ClientRequestTable: Sendable {
                     ))
             }
             return client[sequence].map(Recollection.executed) ?? .unknown
-        case .named(let text, let expires):
+        case .named(let text, let given):
+            let expires = given ?? Self.keptUntil(time)
             guard expires > time else {
                 return .rejected(
                     RegistryError(
@@ -118,9 +122,12 @@ public struct ClientRequestTable: Sendable {
                         .operationForgotten,
                         "an operator removed the request ID: whether the request was applied is unknown"))
             }
-            guard known.expires == expires else {
+            guard !matchesExpiry || known.expires == given ?? known.expires else {
                 return .rejected(RegistryError(.operationMismatch, "the operation's id was used with another expiry"))
             }
+            #if Mutations
+                if !matchesExpiry, known.expires != expires, hasMutation(.requestIDNeedsItsExpiry) { return .unknown }
+            #endif
             return .executed(known.record)
         }
     }
@@ -141,7 +148,7 @@ public struct ClientRequestTable: Sendable {
     }
 
     /// Stores the result of a new request.
-    mutating func remember(_ id: ClientRequestID, of user: UserName, _ record: ClientRequestRecord) {
+    mutating func remember(_ id: ClientRequestID, of user: UserName, _ record: ClientRequestRecord, at time: UInt64) {
         switch id {
         case .issued(let client, let sequence):
             // The number of results per client is limited, so this can remove others and free their bytes.
@@ -150,7 +157,8 @@ public struct ClientRequestTable: Sendable {
             else { return }
             count(clients: 0, bytes: record.bytes - freed, of: owner)
         case .named(let text, let expires):
-            insert(OperationName(text: text), NamedOperation(user: user, expires: expires, record: record))
+            let operation = NamedOperation(user: user, expires: expires ?? Self.keptUntil(time), record: record)
+            insert(OperationName(text: text), operation)
         }
     }
 
@@ -291,6 +299,10 @@ public struct ClientRequestTable: Sendable {
             }
         }
         return removed
+    }
+
+    private static func keptUntil(_ time: UInt64) -> UInt64 {
+        time + min(ClientRequestLimits.keptNanoseconds, .max - time)
     }
 
     private static func idleUntil(_ time: UInt64) -> UInt64 {

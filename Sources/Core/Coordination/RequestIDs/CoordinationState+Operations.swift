@@ -33,7 +33,7 @@ extension CoordinationState {
         if !conditions.fences.isEmpty, let rejection = rejection(of: conditions.fences, at: time) {
             let outcome = rejected(rejection)
             guard stores(outcome, under: id) else { return outcome.provisional }
-            operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest))
+            operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest), at: time)
             return outcome
         }
         underWay = PendingClientRequest(id: id, user: user, digest: conditions.digest)
@@ -44,7 +44,7 @@ extension CoordinationState {
     @inline(never)
     private func earlierOutcome(of id: ClientRequestID, by user: UserName, digest: UInt64, at time: UInt64) -> Outcome?
     {
-        switch operations.recall(id, of: user, at: time) {
+        switch operations.recall(id, of: user, at: time, matchesExpiry: !allows(.requestIDsByText)) {
         case .rejected(let rejection): return rejected(rejection).provisional
         case .executed(let record) where record.result == .abandoned:
             return rejected(
@@ -107,7 +107,7 @@ extension CoordinationState {
     }
 
     private mutating func settle(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> ClientRequestOutcome {
-        switch operations.recall(id, of: user, at: time) {
+        switch operations.recall(id, of: user, at: time, matchesExpiry: !allows(.requestIDsByText)) {
         case .rejected(let rejection): return .forgotten(rejection)
         case .executed(let record):
             guard record.result != .abandoned else { return .notApplied }
@@ -123,7 +123,8 @@ extension CoordinationState {
                         .operationForgotten, "the request may have been applied before the takeover or the restore")
                 )
             }
-            operations.remember(id, of: user, ClientRequestRecord(digest: 0, revision: revision, result: .abandoned))
+            operations.remember(
+                id, of: user, ClientRequestRecord(digest: 0, revision: revision, result: .abandoned), at: time)
             return .notApplied
         }
     }

@@ -241,9 +241,9 @@ public struct StateSnapshotDecoder: Sendable {
         var last: LeaseID?
         for _ in 0..<(try reader.varint()) {
             let (id, generation, timeToLive) = (try reader.lease(), try reader.varint(), try reader.timeToLive())
-            let (deadline, flags) = (try reader.bigEndian(UInt64.self), try reader.flags(3))
+            let (deadline, flags) = (try reader.bigEndian(UInt64.self), try reader.flags(7))
             var lease = Lease(generation: generation, timeToLive: timeToLive, deadline: deadline)
-            (lease.isDeferred, lease.isBroken) = (flags & 1 != 0, flags & 2 != 0)
+            (lease.isDeferred, lease.isBroken, lease.endsWithKeys) = (flags & 1 != 0, flags & 2 != 0, flags & 4 != 0)
             guard (last.map { $0 < id } ?? (LeaseTable.shard(of: id) > shard)), leases?[id] == nil,
                 generation >= 1, generation <= leases?.grants ?? 0
             else { throw CommandReader.Malformed() }

@@ -110,7 +110,7 @@ public struct StateSnapshotEncoder: Sendable {
             bytes.appendVarint(lease.generation)
             bytes.appendVarint(lease.timeToLive.milliseconds)
             bytes.appendBigEndian(lease.deadline)
-            bytes.append((lease.isDeferred ? 1 : 0) | (lease.isBroken ? 2 : 0))
+            bytes.append((lease.isDeferred ? 1 : 0) | (lease.isBroken ? 2 : 0) | (lease.endsWithKeys ? 4 : 0))
         }
         return bytes
     }

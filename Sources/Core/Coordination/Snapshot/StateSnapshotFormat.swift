@@ -7,7 +7,7 @@
 ///     members: count (varint) · attributes of each, in ascending order of ids
 ///              · ids present: count · id … · ids removed: count · id … (varints)
 ///     grants:  how many leases were ever granted (varint)              absent if there was none
-///     leases:  count · id (8 bytes) · generation · time to live in ms · deadline (8 bytes) · flags (1 deferred, 2 broken) of each
+///     leases:  count · id (8 bytes) · generation · time to live in ms · deadline (8 bytes) · flags (1 deferred, 2 broken, 4 ends with its keys) of each
 ///              one section for each shard with leases, in order of shards, each in ascending order of ids
 ///     alarms:  count · member (8 bytes) · kind · raised by a member itself (0 or 1) of each     absent if there is none
 ///     issued:  the last client id that was issued (varint)            absent if no request ID was ever used

@@ -281,7 +281,7 @@ public struct CoordinationState: Sendable {
         operation.id.add(to: &extended)
         record.add(to: &extended)
         runningHash = extended.value
-        operations.remember(operation.id, of: operation.user, record)
+        operations.remember(operation.id, of: operation.user, record, at: time)
     }
 
     /// Stores no result, so that the request can be sent again with the same ID.
@@ -451,6 +451,7 @@ public struct CoordinationState: Sendable {
         if place.isLast { (appliedIndex, appliedTerm, beforeBatch) = (place.index, place.term, nil) }
         time = time(at: place)
         audit.expire(at: time)
+        if !leases.vacated.isEmpty { leases.endVacated() }
         var extended = StableHash(continuing: runningHash)
         extended.add(place.index)
         extended.add(place.term)

@@ -178,6 +178,7 @@ extension Metadata {
                 append(AttemptOutcome.field, RequestError.Outcome.notApplied.rawValue)
             }
         #endif
+        if let parts = error.takenParts { append("holdfast-taken", parts) }
         if let details = error.details { append("grpc-status-details-bin", details) }
     }
 }

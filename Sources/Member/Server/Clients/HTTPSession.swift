@@ -229,6 +229,7 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         if rejection.rejectsAttempt {
             fields.append(HTTP1Field("Holdfast-Attempt", RequestError.Outcome.notApplied.rawValue))
         }
+        if let parts = rejection.takenParts { fields.append(HTTP1Field("Holdfast-Taken", parts)) }
         respond(HTTP1Response(status: rejection.httpStatus, fields: fields, body: rejection.body))
     }
 

@@ -387,6 +387,7 @@ final class JSONLink {
         (rejection.errorClass, rejection.rejectsAttempt) = (
             trailer(ErrorClass.field), trailer(AttemptOutcome.field) != nil
         )
+        rejection.takenParts = trailer("holdfast-taken")
         let isStream = exchange.method.streaming != .unary
         if status.code == .ok, isStream { begin() }
         let hasBegun = current?.hasBegun == true

@@ -67,7 +67,8 @@ public enum AllowedOrigins: Hashable, Sendable {
         return [
             vary, methods, HTTP1Field("Access-Control-Allow-Headers", headers + ", *"),
             HTTP1Field(
-                "Access-Control-Expose-Headers", "holdfast-outcome, holdfast-class, holdfast-attempt, holdfast-fence"),
+                "Access-Control-Expose-Headers",
+                "holdfast-outcome, holdfast-class, holdfast-attempt, holdfast-fence, holdfast-taken"),
         ] + (allowed.map { [HTTP1Field("Access-Control-Allow-Origin", $0)] } ?? [])
     }
 }

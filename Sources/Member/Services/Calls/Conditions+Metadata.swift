@@ -55,11 +55,19 @@ public enum ConditionsText {
 
     private static func isBlank(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
 
-    /// `c/<client>/<sequence>[/<acknowledged>]`, or `u/<text>;expires=<cluster time in milliseconds>`.
+    /// `c/<client>/<sequence>[/<acknowledged>]`, or `u/<text>[;expires=<cluster time in milliseconds>]`.
     static func operation(_ value: UnsafeRawBufferPointer) -> (id: ClientRequestID, acknowledged: UInt64)? {
         if value.count > 2, value[0] == UInt8(ascii: "c"), value[1] == UInt8(ascii: "/") { return issued(value) }
         let text = String(decoding: value, as: UTF8.self)
-        guard text.hasPrefix("u/"), let mark = text.utf8.lastIndex(of: UInt8(ascii: ";")) else { return nil }
+        guard value.starts(with: "u/".utf8) else { return nil }
+        guard value.firstRange(of: ";expires=".utf8) != nil else {
+            // With a comma and a space, it is two IDs that were joined.
+            let isValid =
+                (3...ClientRequestLimits.nameBytesMax + 2).contains(value.count)
+                && value.firstRange(of: ", ".utf8) == nil
+            return isValid ? (.named(Array(value[2...]), expires: nil), 0) : nil
+        }
+        guard let mark = text.utf8.lastIndex(of: UInt8(ascii: ";")) else { return nil }
         let (name, expiry) = (text[..<mark].utf8.dropFirst(2), text[mark...])
         guard !name.isEmpty, name.count <= ClientRequestLimits.nameBytesMax, expiry.hasPrefix(";expires="),
             let milliseconds = UInt64(expiry.dropFirst(9)), milliseconds <= UInt64.max / 1_000_000

@@ -11,6 +11,7 @@ enum HoldfastResponse {
     static func registry(_ result: RegistryResult, _ header: ResponseHeader) -> [UInt8] {
         var bytes =
             switch result.result {
+            case .key(let result): key(result, header)
             case .fence(let highest): fence(highest, header)
             case .hold(let response): hold(response, header)
             case .topic(let response): topic(response, header)
@@ -148,6 +149,8 @@ enum HoldfastResponse {
     private static func registryMessage(_ result: RegistryResult, _ header: ResponseHeader) -> (String, [UInt8]) {
         let name =
             switch result.result {
+            case .key(.sum): AddResponse.name
+            case .key(.put): PutWithTTLResponse.name
             case .fence: FenceResponse.name
             case .hold(.placed): AcquireResponse.name
             case .hold(.released), .hold(.releasedWithLease): PlaceResponse.name

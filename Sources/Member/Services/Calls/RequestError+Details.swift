@@ -3,6 +3,12 @@ internal import Protobuf
 
 /// `google.rpc.Status` with `google.rpc.ErrorInfo` details, in which gRPC clients find the stable name of an error.
 extension RequestError {
+    /// The value of the trailer `holdfast-taken`: which changes of a request, counted from 1, have met another owner. The JSON API has no ``details``.
+    public var takenParts: String? {
+        let parts = reasons.filter { $0.code == "TAKEN" && $0.part > 0 }.map { String($0.part) }
+        return parts.isEmpty ? nil : parts.joined(separator: ",")
+    }
+
     public var details: [UInt8]? {
         guard !reasons.isEmpty else { return nil }
         var bytes: [UInt8] = []

@@ -35,11 +35,14 @@ extension ServiceHost {
 
     /// Whether a call is a retry that gets its stored result. What has changed since the first attempt is then no reason to reject it.
     ///
-    /// - Throws: the mismatch if the first attempt had another expiry. Only that error makes the client try the right one.
+    /// - Throws: below ``Feature/requestIDsByText``, the mismatch if the first attempt had another expiry. Only that error makes the client try the right one.
     func isRetry(_ call: Call?) throws(RequestError) -> Bool {
         guard let call, case .valid(let id, _) = call.requestIDField else { return false }
         let (user, time) = ((try? user(of: call)) ?? UserName(""), node.clusterTime(at: loop.now))
-        if let mismatch = node.state.operations.mismatch(id, of: user, at: time) { throw RequestError(mismatch) }
+        if !node.state.allows(.requestIDsByText), let mismatch = node.state.operations.mismatch(id, of: user, at: time)
+        {
+            throw RequestError(mismatch)
+        }
         return node.state.operations.hasResult(id, of: user, at: node.state.time)
     }
 
@@ -102,7 +105,7 @@ extension ServiceHost {
             }
             throw RequestError(
                 .invalidArgument,
-                "holdfast: holdfast-request-id must be given once, as c/<client>/<sequence>, or u/<text>;expires=<cluster time in milliseconds>"
+                "holdfast: holdfast-request-id must be given once, as u/<text of 1 to \(ClientRequestLimits.nameBytesMax) bytes>, or as c/<client>/<sequence>"
             )
         }
         let fences = call.fences

@@ -63,7 +63,7 @@ extension ServiceHost {
             .policy(.reclaim(.clear(.tokens, _))):
             flags.recordsAccess
         case .put, .deleteRange, .transaction, .revokeLease, .breakLease, .registry(_, .some),
-            .registry(.hold(.leave), _):
+            .registry(.hold(.leave), _), .registry(.key, _):
             flags.isAudited
         default: false
         }

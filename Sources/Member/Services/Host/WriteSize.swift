@@ -6,7 +6,7 @@ enum WriteSize {
     /// Bytes that a put counts in addition to its key and value, as in etcd.
     static let putOverheadBytes = 256
     static let leaseBytes = 64
-    /// For each message of a topic, and each step of a change of names.
+    /// For each message of a topic, each step of a change of names, and the lease of a key.
     private static let itemBytes = 64
 
     /// The bytes that a put adds which keeps the value of this key.
@@ -50,6 +50,7 @@ enum WriteSize {
         switch command {
         case .topic(.publish(_, let payloads)): payloads.count
         case .unique(.change(let steps)): steps.count
+        case .key: 1
         default: 0
         }
     }

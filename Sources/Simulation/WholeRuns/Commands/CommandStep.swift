@@ -46,6 +46,8 @@ struct CommandStep: Sendable {
             """
         ) { $0.get($1) },
         call(20, "put --lease --prev-kv --ignore-value --ignore-lease") { $0.put($1) },
+        script(1, "put --ttl") { try await $0.putWithTimeToLive() },
+        script(2, "add --by --min --max --request-id") { try await $0.addToCounter() },
         call(5, "del --prefix --prev-kv --range") { $0.delete($1) },
         Self(1, "del --from-key") { try await $0.deleteLastKeys($1) },
         call(10, "cas --expect --missing --rev --lease") { $0.compareAndSet($1) },
@@ -113,6 +115,7 @@ struct CommandStep: Sendable {
             unique namespaces
             """
         ) { try await $0.configureNamespace() },
+        script(1, "unique claim --and --put") { try await $0.claimSeveralNames() },
         script(1, "unique remove --force") { try await $0.claimAddress() },
         script(1, "unique import --dry-run; unique export; unique block; unique unblock; unique blocks") {
             try await $0.copyNamespace()

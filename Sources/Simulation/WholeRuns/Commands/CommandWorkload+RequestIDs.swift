@@ -72,7 +72,7 @@ extension Window {
     /// The outcomes of the entries that have this request ID of an application.
     fileprivate func entries(withID id: String) -> [Outcome] {
         (history?.moments[moments] ?? []).compactMap {
-            $0.conditions.operation?.description.hasPrefix("u/\(id);") == true ? $0.outcome : nil
+            $0.conditions.operation?.description.prefix { $0 != ";" } == "u/\(id)" ? $0.outcome : nil
         }
     }
 }

@@ -140,10 +140,11 @@ final class RecipeCallWorkload: ModelWorkload {
             }
             let values = history.states(of: key, in: start.window.revisions).map { number(history.keys[key, at: $0]) }
             let own = history.changes(of: key, in: start.window.revisions).filter { change in
-                guard case .transaction? = history.moment(making: change.current.modified.number)?.command else {
-                    return false
+                switch history.moment(making: change.current.modified.number)?.command {
+                case .transaction, .registry(.key, _):
+                    number(change.previous).map { $0 &+ amount } == number(change.current)
+                default: false
                 }
-                return number(change.previous).map { $0 &+ amount } == number(change.current)
             }
             let isRight: Bool
             if case .success(let sum) = result {

@@ -82,6 +82,14 @@ enum ApplicationSnippets {
         }
     }
 
+    static func signUp(_ client: HoldfastClient) async throws {
+        let names = [ClaimRequest("ann", in: "users", for: "7"), ClaimRequest("ann@mail.test", in: "emails", for: "7")]
+        switch try await client.claimAll(names, id: RequestID("sign-up-7"), writing: { $0.put("accounts/7", "Ann") }) {
+        case .granted: try await client.put("codes/7", "4711", timeToLive: .seconds(600))
+        case .taken(let taken): print("choose another", taken.map(\.value))
+        }
+    }
+
     static func orderID(_ client: HoldfastClient) async throws {
         try await client.put("orders/17", "paid", id: RequestID("payment-17"))
         try await client.topic("events").publish("order 17 paid", id: RequestID("event-17"))

@@ -45,6 +45,26 @@ import TimeTestKit
         }
     }
 
+    @Test func `a sign-up has all its names and its account, or nothing`() async throws {
+        try await withTestServer { root in
+            let client = root.withPrefix("app/")
+            for namespace in ["users", "emails"] { try await client.uniqueNames(in: namespace).define() }
+            for _ in 0..<2 { try await ApplicationSnippets.signUp(client) }
+            let names = [
+                ClaimRequest("bob", in: "users", for: "8"), ClaimRequest("ann@mail.test", in: "emails", for: "8"),
+            ]
+            #expect(try await client.claimAll(names) { $0.put("accounts/8", "Bob") } == .taken([names[1]]))
+            #expect(try await client.uniqueNames(in: "users").find("bob") == nil)
+            #expect(try await root.pairs(.all) == ["app/accounts/7=Ann", "app/codes/7=4711"])
+            for _ in 0..<2 {
+                _ = try await client.claimAll([names[0]], id: RequestID("8")) {
+                    $0.put("hello", into: client.queue("mail"))
+                }
+            }
+            #expect(try await client.count(.prefix("mail/")).content == 1)
+        }
+    }
+
     @Test func `a client with a prefix sees only its own keys, without the prefix`() async throws {
         try await withTestServer { root in
             let client = root.withPrefix("app/")

@@ -34,8 +34,8 @@ import TimeTestKit
             }
             let first = try await writeAll()
             #expect(first.count == 3)
-            // The second time, the expiry of a new ID is one step later, and then two.
-            for hours in [0, 7, 6] {
+            // The second time, the expiry of an item's ID is one step later, and then two, at the end of the lifetime.
+            for hours in [0, 7, 5] {
                 await server.advance(by: .seconds(hours * 3_600))
                 #expect(try await writeAll() == first)
             }

@@ -125,7 +125,7 @@ struct JSONServingTests {
             #expect(rejected.status == 413 && rejected.fields["access-control-allow-origin"] == "http://example.test")
             #expect(
                 rejected.fields["access-control-expose-headers"]
-                    == "holdfast-outcome, holdfast-class, holdfast-attempt, holdfast-fence"
+                    == "holdfast-outcome, holdfast-class, holdfast-attempt, holdfast-fence, holdfast-taken"
             )
         }
     }

@@ -84,6 +84,10 @@ enum CommandSeeds {
 
     private static let fences: [Command] = [
         .registry(.fence(FenceAdvance(resource: text("disk"), token: 5)), nil),
+        .conditional(
+            Conditions(operation: .named(text("order"), expires: nil)),
+            .registry(.key(KeyCommand(text("stock"), .add(-1, within: -5...5))), nil)),
+        .registry(.key(KeyCommand(text("stock"), .put(text("3"), LeaseID(99), second))), nil),
         .grantLease(lease, second),
         FencedLockQueue(text("jobs")).map {
             .registry(.hold(.acquire(FencedLockRequest($0, .exclusive, lease: lease, label: text("me")))), nil)

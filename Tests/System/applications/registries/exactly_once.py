@@ -48,7 +48,7 @@ def check(cluster, ledger):
     ledger.holds("and the outcome names it", etcdrpc.LeaseGrantResponse.FromString(granted.answer).ID == grants[0].ID)
     old = cluster.call(0, PUT, put, holdfast_request_id=f"u/old;expires={now - 1}")
     ledger.holds("an id that has expired is refused", old.code == "OPID_FORGOTTEN" and old.outcome == "unknown", old.text)
-    for text in ("u/forever", "x", "c/1", "c/0/1", "u/;expires=5"):
+    for text in ("u/", "u/a;expires=soon", "x", "c/1", "c/0/1", "u/;expires=5"):
         bad = cluster.call(0, PUT, put, holdfast_request_id=text)
         ledger.holds(f"{text} is refused", bad.status == "INVALID_ARGUMENT" and bad.outcome == "not-applied", bad.text)
 

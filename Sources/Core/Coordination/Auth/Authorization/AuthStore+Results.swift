@@ -9,6 +9,10 @@ extension AuthStore {
     /// The result without its keys and claims, unless the user may read all of them now.
     func part(of result: CommandResult, readableBy user: UserName) -> CommandResult {
         guard isEnabled else { return result }
+        // The result does not name its key. A repetition of the request, which does, gets the number.
+        if case .registry(let registry) = result, case .key(.sum(_, let isAdded)) = registry.result {
+            return .registry(RegistryResult(.key(.sum(0, isAdded: isAdded))))
+        }
         let principal = Principal(user, at: revision)
         guard result.keysShown.contains(where: { readError(KeyRange(key: $0), principal) != nil }) else {
             return result

@@ -123,7 +123,7 @@ extension CommandReader {
         case .revokeCertificate: return .revokeCertificate(try UserCertificate(&self))
         case .acceptCertificate: return .acceptCertificate(try UserCertificate(&self))
         case .noteCertificate: return .noteCertificate(try UserCertificate(&self))
-        case .pledgeVote, .certified, .memberRequest: return nil
+        case .pledgeVote, .certified, .memberRequest, .key: return nil
         case .put, .deleteRange, .transaction, .compact, .publish, .raiseFeatureLevel, .authorised, .grantLease,
             .revokeLease, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .batch, .alarm, .checkpoint,
             .compareStates,

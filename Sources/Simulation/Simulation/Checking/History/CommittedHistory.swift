@@ -252,6 +252,9 @@ package final class CommittedHistory {
                 return "stores \(state.view.get(key).text) for \(key.text)"
             }
             for lease in [change.current.lease, change.previous?.lease ?? .none] where lease != .none {
+                guard (state.leases[lease] == nil) == (leases[lease] == nil) else {
+                    return "\(leases[lease] == nil ? "keeps" : "ends") lease \(lease.rawValue) of \(key.text)"
+                }
                 let indexed = state.leases.attached.keys(of: lease)
                 if Set(indexed) != leases[lease]?.keys ?? [] {
                     return "gives lease \(lease.rawValue) the keys \(indexed.map(\.text))"
@@ -274,11 +277,13 @@ package final class CommittedHistory {
         case (.registry(.hold(.take(let take)), _), _) where take.timeToLive != nil: extended = [take.lease]
         case (.registry(.hold(.leave), _), _):
             if case .hold(.releasedWithLease(let id)) = outcome.registryOutput { end(id) }
+        case (.registry(.key, _), _): if case .key(.put(let id, _)) = outcome.registryOutput { begin(id) }
         case (_, .success(.expireLeases(let ended))): ended.forEach(end)
         case (.renewLeases(let ids), _): extended = ids
         case (.deferLeases(let deferral), _): extended = deferral.leases.map(\.grant.lease)
         default: break
         }
+        for id in outcome.changes.compactMap(\.previous?.lease) where id != .none && leases[id] == nil { end(id) }
         for id in extended {
             guard let deadline = leases[id]?.deadline, let last = lives[id]?.indices.last else { continue }
             lives[id]?[last].deadlines.append((moments.count, deadline))

@@ -167,6 +167,7 @@ private struct RegistryDemand {
                 return nil
             }
             most.keys = 1
+        case .key: most.keys = 1
         case .topic(.publish(_, let messages)): most.keys = messages.count
         case .topic(.commit): (most.keys, isCommit, mayUseReserve) = (1, true, true)
         case .unique(.change(let steps)): (most.keys, mayRenew) = (8 * steps.count, true)

@@ -8,11 +8,13 @@ package struct RequestIDModel {
         package let outcome: Outcome
         fileprivate let user: UserName
         fileprivate let digest: UInt64
+        fileprivate let id: ClientRequestID
     }
 
-    /// By the text of the ID. Users may have the same named one.
+    /// By the text of the ID, without its expiry. Users may have the same named one.
     private var executions: [String: [Execution]] = [:]
-    private var abandoned: Set<String> = []
+    /// The same names, with the whole IDs.
+    private var abandoned: [String: Set<String>] = [:]
     /// For each client ID, up to which number it needs no results.
     private var clients: [UInt64: UInt64] = [:]
     private var owners: [UInt64: UserName] = [:]
@@ -30,13 +32,19 @@ package struct RequestIDModel {
     }
 
     package subscript(id: String, of user: String) -> Execution? {
-        executions[id]?.first { $0.user.isEmpty || user.isEmpty || $0.user == UserName(user) }
+        executions[Self.name(id)]?.first { $0.user.isEmpty || user.isEmpty || $0.user == UserName(user) }
     }
 
     /// Whether the name of an ID may be stored with another expiry.
     package func hasOtherExpiry(of id: String) -> Bool {
-        guard let end = id.lastIndex(of: "=") else { return false }
-        return !knowsAll || abandoned.union(executions.keys).contains { $0 != id && $0.hasPrefix(id[...end]) }
+        let name = Self.name(id)
+        let known = Array(abandoned[name] ?? []) + (executions[name] ?? []).map(\.id.description)
+        return name != id && (!knowsAll || known.contains { $0 != id })
+    }
+
+    private static func name(_ id: String) -> String {
+        id.utf8.firstRange(of: ";expires=".utf8).map { String(decoding: id.utf8[..<$0.lowerBound], as: UTF8.self) }
+            ?? id
     }
 
     /// Returns what is wrong.
@@ -52,11 +60,12 @@ package struct RequestIDModel {
         if case .issued(let client, _) = id, let floor = clients[client] {
             clients[client] = max(floor, parts.conditions.acknowledged)
         }
-        let (text, first) = (id.description, self[id.description, of: parts.user.text])
+        let (text, first) = (Self.name(id.description), self[id.description, of: parts.user.text])
         switch outcome.rejection?.code {
         case .operationForgotten: return mayBeForgotten(id) ? nil : "has forgotten request \(id)"
-        case .operationAbandoned: return abandoned.contains(text) || !knowsAll ? nil : "calls request \(id) abandoned"
+        case .operationAbandoned: return abandoned[text] != nil || !knowsAll ? nil : "calls request \(id) abandoned"
         case .operationMismatch:
+            if level < Feature.requestIDsByText.level, first?.id != id { return nil }
             return first?.digest == parts.conditions.digest ? "takes a retry of \(id) for another request" : nil
         default: break
         }
@@ -75,7 +84,7 @@ package struct RequestIDModel {
         }
         if outcome.hasEffect || !outcome.isProvisional {
             executions[text, default: []].append(
-                Execution(moment: moment, outcome: outcome, user: parts.user, digest: parts.conditions.digest))
+                Execution(moment: moment, outcome: outcome, user: parts.user, digest: parts.conditions.digest, id: id))
         }
         return nil
     }
@@ -108,7 +117,7 @@ package struct RequestIDModel {
             guard first.map({ $0.outcome.revision != revision }) ?? knowsAll else { return nil }
             return "says that request \(id) was applied at revision \(revision.number)"
         case .notApplied:
-            abandoned.insert(id.description)
+            abandoned[Self.name(id.description), default: []].insert(id.description)
             return first == nil ? nil : "says that request \(id) was not applied"
         // Any user may ask about the IDs of others.
         case .forgotten: return nil

@@ -160,6 +160,11 @@ struct RegistryModel {
         let view = context.view
         switch command {
         case .hold: return nil
+        case .key:
+            guard case .key(.put(let lease, _)) = outcome.registryOutput else { return nil }
+            grants += 1
+            leases[lease] = grants
+            return nil
         case .deadline(.due(let deadline)) where deadline.kind == .sweep:
             if let finding = topics.compareAll(view) { return (.b5, finding) }
             return claims.compareAll(context) ?? partitions.lookAtAll(view)

@@ -14,6 +14,7 @@ struct LeaseModel {
         /// When it was granted or last renewed.
         var renewedAt: UInt64
         var isDeferred = false
+        var endsWithKeys = false
         /// Keepalive batches that extended it.
         var batches: [Int] = []
         var keys: Set<[UInt8]> = []
@@ -67,7 +68,7 @@ struct LeaseModel {
             held[id] = Held(
                 generation: lease.generation, grantedAt: 0, milliseconds: lease.timeToLive.milliseconds,
                 deadline: lease.deadline,
-                renewedAt: lease.renewedAt, isDeferred: lease.isDeferred)
+                renewedAt: lease.renewedAt, isDeferred: lease.isDeferred, endsWithKeys: lease.endsWithKeys)
         }
         follow(state.view.everything.map { Change(kind: .put, current: $0, previous: nil) }, at: state.appliedIndex)
     }
@@ -97,9 +98,17 @@ struct LeaseModel {
             guard var lease = held[take.lease] else { break }
             (lease.deadline, lease.renewedAt, lease.isDeferred) = (time + lease.milliseconds * 1_000_000, time, false)
             held[take.lease] = lease
+        case .registry(.key(let command), _) where outcome.registryOutput != nil:
+            guard case .put(_, let id, let timeToLive) = command.action else { break }
+            grant(id, timeToLive, at: index)
+            held[id]?.endsWithKeys = true
         default: break
         }
         follow(outcome.changes, at: index)
+        for id in outcome.changes.compactMap(\.previous?.lease)
+        where held[id]?.endsWithKeys == true && held[id]?.keys == [] {
+            held[id] = nil
+        }
         if case .hold(.releasedWithLease(let id)) = outcome.registryOutput, held.removeValue(forKey: id)?.keys != [] {
             find(.l3, "entry \(index) ends lease \(id.rawValue) with a release, and leaves its keys")
         }

@@ -240,6 +240,12 @@ struct PermissionModel {
         case .put(let put): of(.put(put))
         case .deleteRange(let deletion): of(.deleteRange(deletion))
         case .transaction(let transaction): of(.transaction(transaction))
+        case .registry(.key(let command), _):
+            if case .add = command.action {
+                [RequiredAccess(KeyRange(key: command.key), .readWrite)]
+            } else {
+                [RequiredAccess(KeyRange(key: command.key), .write)]
+            }
         case .registry(.deadline, _): nil
         case .registry(.hold(let command), let transaction) where election(of: command) != nil:
             (election(of: command).map { [RequiredAccess($0, .readWrite)] } ?? [])
