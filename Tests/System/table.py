@@ -117,6 +117,7 @@ PARTS = [
     Part("python-queues", tests("python/queues.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("python-client", tests("python/client.py"), GATE, after=RELEASE, needs=["openssl"]),
     Part("python-groups", tests("python/groups.py"), GATE, after=RELEASE),
+    Part("python-requests", tests("python/single_calls.py"), GATE, after=RELEASE),
     Part("python-deployed", tests("python/deployed.py"), GATE, after=RELEASE, needs=["python"],
          short=["fork", "stall", "fixtures", "examples"]),
     *(Part(name, [f".build/tools/{name}/bin/python", "Tests/System/python/versions.py"], after=RELEASE,

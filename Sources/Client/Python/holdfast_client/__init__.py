@@ -42,17 +42,17 @@ from .errors import (
     Outcome,
     PermissionDenied,
     Stopped,
+    Taken,
     Unavailable,
     WrongCluster,
 )
 
 __all__ = [
-    "AsyncCache", "AsyncFollower", "AsyncTransaction", "Bytes", "Cache", "Consumer", "Follower", "Items", "Messages",
-    "Reader", "Stop", "Stopped", "Transaction", "Writes", "fence_transaction_async",
-    "AsyncClient", "Busy", "Claim", "Client", "Condition", "Conflict", "Delete", "Event", "Get", "HeldLock",
-    "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "KeyValue", "LimitReached", "Listing", "LockLost",
-    "PartitionConsumer", "PartitionMessages",
-    "Member", "Message", "NotFound", "Outcome", "Partition", "PartitionTable", "PermissionDenied", "Put", "Session",
-    "Enqueue", "FailedItem", "QueueItem", "QueueStatus",
-    "Settings", "TransactionResult", "Unavailable", "WrongCluster", "fence_transaction",
+    "AsyncCache", "AsyncClient", "AsyncFollower", "AsyncTransaction", "Busy", "Bytes", "Cache", "Claim", "Client",
+    "Condition", "Conflict", "Consumer", "Delete", "Enqueue", "Event", "FailedItem", "Follower", "Get", "HeldLock",
+    "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "Items", "KeyValue", "LimitReached", "Listing",
+    "LockLost", "Member", "Message", "Messages", "NotFound", "Outcome", "Partition", "PartitionConsumer",
+    "PartitionMessages", "PartitionTable", "PermissionDenied", "Put", "QueueItem", "QueueStatus", "Reader", "Session",
+    "Settings", "Stop", "Stopped", "Taken", "Transaction", "TransactionResult", "Unavailable", "Writes", "WrongCluster",
+    "fence_transaction", "fence_transaction_async",
 ]

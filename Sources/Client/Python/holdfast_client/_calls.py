@@ -4,7 +4,7 @@ import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from ._wire import JSON
+from ._wire import JSON, request_id
 from .errors import HoldfastError
 
 #: After so much silence a call goes to another member in any term, and a stream asks whether its member is healthy.
@@ -53,3 +53,9 @@ class Call:
     may_be_applied: bool = False
     #: Why the last attempt has failed.
     trouble: str = ""
+
+    def use_id(self, text: str) -> None:
+        """Gives a write a request ID of the application, with which another process may have sent it before."""
+        self.request_id, self.takes_id, self.may_be_applied = request_id(text), False, True
+        # etcd would ignore the ID, as it does a token.
+        self.is_fenced = True

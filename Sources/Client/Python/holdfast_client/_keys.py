@@ -16,7 +16,7 @@ from ._scopes import Sessions
 from ._streams import Stream
 from ._turns import end_lasting
 from ._wire import JSON, Bytes
-from .errors import HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome
+from .errors import Conflict, HistoryGone, HoldfastError, InvalidRequest, LimitReached, Outcome
 
 _PAGE_KEYS = 1_000
 _LISTINGS_MAX = 5
@@ -276,23 +276,58 @@ class Keys(Sessions):
                 return Listing(items, revision, cursor)
             request["key"] = _wire.encode(items[-1].key + b"\0")
 
-    async def put(self, key: Bytes, value: Bytes, *, session: Session | None = None) -> int:
-        """Returns the revision. With a session the key is deleted when that ends."""
-        return _wire.revision(await self._write("/v3/kv/put", Put(key, value, session)._message()["request_put"]))
+    async def put(
+        self, key: Bytes, value: Bytes, *, session: Session | None = None, ttl: float | None = None,
+        request_id: str | None = None,
+    ) -> int:
+        """Returns the revision. The key is deleted when its session ends, or after `ttl` seconds.
 
-    async def delete(self, key: Bytes, *, prefix: bool = False) -> int:
+        For 12 hours, a write with the same `request_id` changes nothing and returns the first result, in any process.
+        """
+        path, request = "/v3/kv/put", Put(key, value, session)._message()["request_put"]
+        if ttl is not None:
+            if session or not 0 < ttl < math.inf:
+                raise ValueError("ttl must be above 0, and cannot be used with a session")
+            path, request["ttl_milliseconds"] = "/holdfast/v1/keys/putwithttl", math.ceil(ttl * 1000)
+        return _wire.revision(await self._write(path, request, request_id=request_id))
+
+    async def delete(self, key: Bytes, *, prefix: bool = False, request_id: str | None = None) -> int:
         """Returns the number of deleted keys."""
-        return _wire.number(await self._write("/v3/kv/deleterange", _wire.key_range(key, prefix)), "deleted")
+        response = await self._write("/v3/kv/deleterange", _wire.key_range(key, prefix), request_id=request_id)
+        return _wire.number(response, "deleted")
 
-    async def compare_and_set(self, key: Bytes, expected: Bytes | None, value: Bytes) -> bool:
+    async def compare_and_set(
+        self, key: Bytes, expected: Bytes | None, value: Bytes, *, request_id: str | None = None
+    ) -> bool:
         """Writes the value only if the key has the expected one, or with None only if it is missing."""
-        return (await self.transaction([Condition.value(key, expected)], [Put(key, value)])).succeeded
+        when = [Condition.value(key, expected)]
+        return (await self.transaction(when, [Put(key, value)], request_id=request_id)).succeeded
+
+    async def add(
+        self, key: Bytes, amount: int = 1, *, minimum: int | None = None, maximum: int | None = None,
+        request_id: str | None = None,
+    ) -> int:
+        """Adds to the decimal number in a key in one step, and returns the sum. A missing key counts as 0.
+
+        left = holdfast.add("stock/lamp", -2, minimum=0)
+
+        Raises Conflict with the code OUT_OF_RANGE if the sum would pass the limit in the direction of the amount.
+        """
+        limits = {name: str(limit) for name, limit in [("minimum", minimum), ("maximum", maximum)] if limit is not None}
+        request = {"key": _wire.encode(key), "amount": amount, **limits}
+        response = await self._write("/holdfast/v1/keys/add", request, request_id=request_id)
+        number = _wire.number(response, "value")
+        if not response.get("added"):
+            raise Conflict(f"{key!r} is {number}, and adding {amount} would pass its limit", code="OUT_OF_RANGE")
+        return number
 
     async def transaction(
         self,
         when: Sequence[Condition],
         then: Sequence[Put | Delete | Get],
         otherwise: Sequence[Put | Delete | Get] = (),
+        *,
+        request_id: str | None = None,
     ) -> TransactionResult:
         """Executes `then` if all conditions are true, and else `otherwise`, in one step.
 
@@ -306,7 +341,8 @@ class Keys(Sessions):
             "success": [operation._message() for operation in then],
             "failure": [operation._message() for operation in otherwise],
         }
-        response = await self._write("/v3/kv/txn", request, headers=[(await self._cursor_of(when)).header])
+        headers = [(await self._cursor_of(when)).header]
+        response = await self._write("/v3/kv/txn", request, headers=headers, request_id=request_id)
         cursor = Cursor().after(response)
         ranges = [part["response_range"] for part in response.get("responses", []) if "response_range" in part]
         result = TransactionResult(

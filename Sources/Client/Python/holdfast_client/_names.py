@@ -5,9 +5,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from . import _wire
+from ._keys import Delete, Put
 from ._scopes import Sessions
 from ._wire import JSON, Bytes
-from .errors import Conflict, NotFound
+from .errors import Conflict, NotFound, Taken
 
 _UNIQUE = "/holdfast/v1/unique"
 
@@ -25,6 +26,12 @@ class Claim:
 def _claim(message: JSON) -> Claim:
     name, owner = message.get("original", ""), message.get("owner", "")
     return Claim(name, owner, _wire.number(message, "token"), _wire.data(message, "metadata"))
+
+
+def _terms(ttl: float | None, metadata: Bytes) -> JSON:
+    if ttl is not None and not ttl > 0:
+        raise ValueError("ttl must be above 0")
+    return {"milliseconds": math.ceil((ttl or 0) * 1000), "metadata": _wire.encode(metadata)}
 
 
 class Names(Sessions):
@@ -51,33 +58,61 @@ class Names(Sessions):
         return True
 
     async def claim(
-        self, namespace: str, name: str, owner: str, *, ttl: float | None = None, metadata: Bytes = b""
+        self, namespace: str, name: str, owner: str, *, ttl: float | None = None, metadata: Bytes = b"",
+        request_id: str | None = None,
     ) -> Claim:
         """Raises Conflict if another owner has the name. With `ttl` it expires unless it is confirmed in time.
 
         holdfast.claim("users", "Ann", owner="account-7")
         """
-        if ttl is not None and not ttl > 0:
-            raise ValueError("ttl must be above 0")
-        terms = {"milliseconds": math.ceil((ttl or 0) * 1000), "metadata": _wire.encode(metadata)}
-        return await self._change("CLAIM", namespace, name, owner, terms)
+        return await self._change("CLAIM", namespace, name, owner, _terms(ttl, metadata), request_id)
 
-    async def confirm_claim(self, namespace: str, name: str, owner: str) -> Claim:
+    async def claim_all(
+        self, names: Sequence[tuple[str, str]], owner: str, *, writes: Sequence[Put | Delete] = (),
+        ttl: float | None = None, metadata: Bytes = b"", request_id: str | None = None,
+    ) -> list[Claim]:
+        """Claims up to 32 names, each with its namespace first, and makes the writes: all of it, or nothing.
+
+        holdfast.claim_all([("users", "Ann"), ("emails", "ann@example.com")], "7", writes=[Put("accounts/7", "Ann")])
+
+        Raises Taken, which lists the names that other owners have.
+        """
+        terms = {"action": "CLAIM", "owner": owner, **_terms(ttl, metadata)}
+        request = {
+            "changes": [{"namespace": namespace, "value": name, **terms} for namespace, name in names],
+            "transaction": _wire.transaction(write._encoded() for write in writes),
+        }
+        try:
+            response = await self._write(f"{_UNIQUE}/change", request, request_id=request_id)
+        except Conflict as error:
+            if error.code != "TAKEN":
+                raise
+            taken = Taken(error.message, error.outcome, error.code)
+            taken.names = tuple(names[part - 1] for part in error._taken_parts)
+            raise taken from None
+        return [_claim(claim) for claim in response["claims"]]
+
+    async def confirm_claim(self, namespace: str, name: str, owner: str, *, request_id: str | None = None) -> Claim:
         """Makes a claim with a TTL permanent. Raises NotFound if it has expired."""
-        return await self._change("CONFIRM", namespace, name, owner, {})
+        return await self._change("CONFIRM", namespace, name, owner, {}, request_id)
 
-    async def rename_claim(self, namespace: str, name: str, new_name: str, owner: str) -> Claim:
+    async def rename_claim(
+        self, namespace: str, name: str, new_name: str, owner: str, *, request_id: str | None = None
+    ) -> Claim:
         """Claims the new name and releases the old one, in one step."""
-        return await self._change("RENAME", namespace, name, owner, {"new_value": new_name})
+        return await self._change("RENAME", namespace, name, owner, {"new_value": new_name}, request_id)
 
-    async def release_claim(self, namespace: str, name: str, owner: str) -> None:
-        await self._change("RELEASE", namespace, name, owner, {})
+    async def release_claim(self, namespace: str, name: str, owner: str, *, request_id: str | None = None) -> None:
+        await self._change("RELEASE", namespace, name, owner, {}, request_id)
 
     async def find_claim(self, namespace: str, name: str) -> Claim | None:
         """The claim of this name in any spelling; None if no one has it."""
         found = (await self._read(f"{_UNIQUE}/find", {"namespace": namespace, "values": [name]}))["claims"][0]
         return _claim(found) if found.get("state") == "TAKEN" else None
 
-    async def _change(self, action: str, namespace: str, name: str, owner: str, terms: JSON) -> Claim:
+    async def _change(
+        self, action: str, namespace: str, name: str, owner: str, terms: JSON, request_id: str | None
+    ) -> Claim:
         change = {"action": action, "namespace": namespace, "value": name, "owner": owner, **terms}
-        return _claim((await self._write(f"{_UNIQUE}/change", {"changes": [change]})).get("claims", [{}])[-1])
+        response = await self._write(f"{_UNIQUE}/change", {"changes": [change]}, request_id=request_id)
+        return _claim(response.get("claims", [{}])[-1])

@@ -183,9 +183,9 @@ class Sessions:
 
         return check
 
-    def _may_write_again(self, error: LockLost, holds: list[Hold]) -> bool:
+    def _may_write_again(self, error: LockLost, holds: list[Hold], has_own_id: bool = False) -> bool:
         """Another task may have ended a block while a write with its token was on the way."""
-        return error.outcome is Outcome.NOT_APPLIED and any(map(self._is_free_of, holds))
+        return (has_own_id or error.outcome is Outcome.NOT_APPLIED) and any(map(self._is_free_of, holds))
 
     async def _write_call(self, path: str, message: JSON, *others: Hold) -> Call:
         """Another cluster does not know a token, so only the deadline of its lock applies there."""
@@ -204,17 +204,21 @@ class Sessions:
         headers = [f"Holdfast-Fence: {fence}" for fence in fences]
         return Call(path, message, is_write=True, headers=headers, is_fenced=bool(headers), check=check)
 
-    async def _write(self, path: str, message: JSON, takes_id: bool = True, headers: Sequence[str] = ()) -> JSON:
+    async def _write(
+        self, path: str, message: JSON, takes_id: bool = True, headers: Sequence[str] = (),
+        request_id: str | None = None,
+    ) -> JSON:
         others = self._holds_without_block()
         try:
-            return await self._write_for_blocks(path, message, takes_id, others, headers)
+            return await self._write_for_blocks(path, message, takes_id, others, headers, request_id)
         except LockLost as error:
             if others:
                 error.message += f". This code has no block, so it depends on those of its client: {_WAY_OUT}"
             raise
 
     async def _write_for_blocks(
-        self, path: str, message: JSON, takes_id: bool = True, others: Sequence[Hold] = (), headers: Sequence[str] = ()
+        self, path: str, message: JSON, takes_id: bool = True, others: Sequence[Hold] = (), headers: Sequence[str] = (),
+        request_id: str | None = None,
     ) -> JSON:
         """A retry has fewer tokens, and none of a block that began after the write. So the retries end."""
         while True:
@@ -224,6 +228,9 @@ class Sessions:
             try:
                 call = await self._write_call(path, message, *chosen)
                 call.takes_id, call.headers = takes_id, [*call.headers, *headers]
+                call.is_new = path.startswith("/holdfast/v1/keys/")
+                if request_id is not None:
+                    call.use_id(request_id)
                 return await self._cluster.call(call)
             except NotFound as error:
                 is_in_session = any(isinstance(hold, Session) for hold in holds)
@@ -231,7 +238,7 @@ class Sessions:
                     raise
                 raise LockLost(f"the session of this write is lost: {error.message}", error.outcome) from None
             except LockLost as error:
-                if not self._may_write_again(error, holds):
+                if not self._may_write_again(error, holds, request_id is not None):
                     raise
 
     async def _read(self, path: str, message: JSON, check: Check = unchecked) -> JSON:

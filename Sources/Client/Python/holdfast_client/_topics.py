@@ -333,10 +333,10 @@ class Topics(Locks):
         request = {"topic": topic, **limits, "transaction": _wire.if_missing(record)}
         return bool((await self._write(f"{_TOPICS}/configure", request)).get("created"))
 
-    async def publish(self, topic: str, *messages: Bytes) -> int:
+    async def publish(self, topic: str, *messages: Bytes, request_id: str | None = None) -> int:
         """Appends up to 1,024 messages, each exactly once. Returns the offset of the first."""
         request = {"topic": topic, "payloads": list(map(_wire.encode, messages))}
-        return int((await self._write(f"{_TOPICS}/publish", request))["offset"])
+        return int((await self._write(f"{_TOPICS}/publish", request, request_id=request_id))["offset"])
 
     @contextlib.asynccontextmanager
     async def subscribe(

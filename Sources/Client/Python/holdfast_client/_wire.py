@@ -73,6 +73,17 @@ def escape(name: str) -> str:
     return text.replace(",", "%2c") if "=" in text else text
 
 
+def request_id(text: str) -> str:
+    """The header for a request ID of the application. It names the same write as in the Swift library."""
+    escaped = escape(text)
+    if not 1 <= len(escaped) <= 128 or ";expires=" in escaped:
+        raise ValueError(
+            "request_id must have 1 to 128 bytes, and not contain ;expires=. "
+            "Spaces, % and bytes that are not printable ASCII count three times"
+        )
+    return f"u/{escaped}"
+
+
 def field(tag: int, value: Bytes | int) -> bytes:
     """A field of a Protocol Buffers message, with a tag below 16."""
     content = b"" if isinstance(value, int) else to_bytes(value)
@@ -187,7 +198,7 @@ _BY_NAME: dict[str, type[errors.HoldfastError]] = {
     "OFFSET_GONE": errors.HistoryGone,
     "LIMIT": errors.LimitReached,
     "BUSY": errors.Unavailable,
-    "POLICY_REJECTED": errors.InvalidRequest,
+    **dict.fromkeys(["POLICY_REJECTED", "OPID_MISMATCH", "OPID_ABANDONED"], errors.InvalidRequest),
     **dict.fromkeys(["TAKEN", "NOT_OWNER", "EXISTS", "QUARANTINED", "STALE_PLAN", "STALE_POLICY"], errors.Conflict),
 }
 # By gRPC status code.
@@ -237,6 +248,7 @@ _MEMBER_ERRORS = {
     "holdfast: this member has no memory for so large a response *": "wait/memory",
     "holdfast: the response would take *": "split",
     "holdfast: this needs feature level *": "give-up/level",
+    "holdfast: holdfast-request-id must be *": "give-up/level",
 }
 _BY_CLASS: dict[str, type[errors.HoldfastError]] = {
     **dict.fromkeys(["retry/unable", "retry/slow", "wait/disk"], errors.Unavailable),
@@ -270,6 +282,7 @@ def error(status: JSON, headers: dict[str, str] | None = None) -> errors.Holdfas
         is_rejected = True
     failure = kind(message, errors.Outcome.NOT_APPLIED if is_rejected else errors.Outcome.UNKNOWN, name)
     failure._class = error_class
+    failure._taken_parts = tuple(map(int, re.findall(r"\d+", headers.get("holdfast-taken", ""))))
     return failure
 
 

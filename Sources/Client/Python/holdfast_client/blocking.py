@@ -195,6 +195,7 @@ class Client:
     put = _method(Core.put)
     delete = _method(Core.delete)
     compare_and_set = _method(Core.compare_and_set)
+    add = _method(Core.add)
     transaction = _method(Core.transaction)
     watch = _block(Core.watch, Items)
     cache = _block(Core.cache, Cache)
@@ -248,6 +249,7 @@ class Client:
 
     create_namespace = _method(Core.create_namespace)
     claim = _method(Core.claim)
+    claim_all = _method(Core.claim_all)
     confirm_claim = _method(Core.confirm_claim)
     rename_claim = _method(Core.rename_claim)
     release_claim = _method(Core.release_claim)

@@ -16,6 +16,8 @@ class HoldfastError(Exception):
     is_of_request = True
     #: What the client does about it, as in the header Holdfast-Class.
     _class = "give-up"
+    #: The changes of the request, counted from 1, that have met another owner.
+    _taken_parts: tuple[int, ...] = ()
 
     def __init__(self, message: str, outcome: Outcome = Outcome.NOT_APPLIED, code: str = "") -> None:
         super().__init__(message)
@@ -44,6 +46,13 @@ class LockLost(HoldfastError):
 
 class Conflict(HoldfastError):
     """The current data does not allow the request, for example because a name is taken."""
+
+
+class Taken(Conflict):
+    """Other owners have some of the names of `claim_all`. Nothing was claimed or written."""
+
+    #: Each with its namespace first. Members of 0.3.0 name them only in the message.
+    names: tuple[tuple[str, str], ...] = ()
 
 
 class NotFound(HoldfastError):
