@@ -459,7 +459,7 @@ let clientTests = inFolder(
             "HoldfastTests",
             [
                 "ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation",
-                "HoldfastTestKit", "LinuxSystem", "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
+                "HoldfastTestServer", "LinuxSystem", "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
             ]),
     ])
 
@@ -470,7 +470,7 @@ let commandsTests = inFolder(
         tests(
             "ClientCommandsTests",
             [
-                "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestKit", "LinuxSystem", "Server", "TLS",
+                "ClientCommands", "EtcdAPI", "Holdfast", "HoldfastTestServer", "LinuxSystem", "Server", "TLS",
                 "TLSTestKit",
                 "TimeTestKit", "ServerConfiguration", "Bytes", "Coordination", "EtcdFiles", "MVCC", "ServerCommands",
                 "HoldfastAPI", "ChildPrograms", "Mirroring",

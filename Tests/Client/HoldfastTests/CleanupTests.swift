@@ -1,7 +1,7 @@
 import ClientCore
 import EtcdAPI
 import HoldfastAPI
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 import TimeTestKit
 

@@ -1,6 +1,6 @@
 import EtcdAPI
 import HoldfastAPI
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 import TimeTestKit
 

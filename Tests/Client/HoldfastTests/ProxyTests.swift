@@ -1,5 +1,5 @@
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import Synchronization
 import Testing
 import TimeTestKit

@@ -1,4 +1,4 @@
-import HoldfastTestKit
+import HoldfastTestServer
 import Synchronization
 import Testing
 import TimeTestKit

@@ -1,5 +1,5 @@
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 
 /// The protocol `Service` of swift-service-lifecycle.

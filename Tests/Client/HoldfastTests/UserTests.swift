@@ -1,6 +1,6 @@
 import Dispatch
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 import TimeTestKit
 

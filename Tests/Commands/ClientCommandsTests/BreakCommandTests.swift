@@ -2,7 +2,7 @@ import ClientCommands
 import EtcdAPI
 import Holdfast
 import HoldfastAPI
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 
 extension ServedCommands {

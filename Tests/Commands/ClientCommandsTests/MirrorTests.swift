@@ -1,5 +1,5 @@
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 import TimeTestKit
 

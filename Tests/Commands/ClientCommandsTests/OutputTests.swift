@@ -1,4 +1,4 @@
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 
 @testable import ClientCommands

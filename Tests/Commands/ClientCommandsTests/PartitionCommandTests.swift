@@ -1,7 +1,7 @@
 import EtcdAPI
 import Holdfast
 import HoldfastAPI
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 import TimeTestKit
 

@@ -1,6 +1,6 @@
 import EtcdAPI
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 
 @testable import ClientCommands

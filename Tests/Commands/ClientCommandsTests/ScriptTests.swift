@@ -1,5 +1,5 @@
 import EtcdAPI
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 
 @testable import ClientCommands

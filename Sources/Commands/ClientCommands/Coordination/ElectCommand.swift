@@ -90,7 +90,7 @@ struct ElectCommand: SupervisingCommand {
         let variables = [
             "HOLDFAST_ELECTION_NAME": context.options.notation.text(election.bytes),
             "HOLDFAST_ELECTION_TOKEN": "\(token.number)",
-            CommandContext.fenceVariable: context.fenceText(adding: token),
+            FencingToken.variable: context.fenceText(adding: token),
         ]
         return try await attempt.run(variables: variables)
     }

@@ -242,7 +242,7 @@ struct LockCommand: SupervisingCommand {
         }
         var variables = [
             "HOLDFAST_LOCK_NAME": name, "HOLDFAST_LOCK_TOKEN": "\(lock.token.number)",
-            CommandContext.fenceVariable: text(context.fences + tokens),
+            FencingToken.variable: text(context.fences + tokens),
         ]
         if let key { variables.merge(["ETCD_LOCK_KEY": "\(key)", "ETCD_LOCK_REV": "\(lock.token.number)"]) { $1 } }
         return try await attempt.run(variables: variables)

@@ -108,7 +108,7 @@ private struct FeedFollowCommand: SupervisingCommand {
             for event in events { lines.add(JSONValue.object(ChangeText(event, .text).members).encoded) }
             let variables = [
                 "HOLDFAST_FEED_STEP": step, "HOLDFAST_REVISION": "\(revision)",
-                CommandContext.fenceVariable: context.fenceText(adding: lock.token),
+                FencingToken.variable: context.fenceText(adding: lock.token),
             ]
             try await runner.runToCompletion(in: session, variables: variables, input: lines.bytes)
         }

@@ -73,7 +73,7 @@ struct PartitionJoinCommand: SupervisingCommand {
                 let variables = [
                     "HOLDFAST_PARTITION": "\(partition.number)",
                     "HOLDFAST_PARTITION_EPOCH": "\(partition.token.number)",
-                    CommandContext.fenceVariable: context.fenceText(adding: partition.token),
+                    FencingToken.variable: context.fenceText(adding: partition.token),
                     "HOLDFAST_LOAD_FILE": files?.add(partition) ?? "",
                     "HOLDFAST_PARTITION_BASE": "\(partition.range.base)",
                     "HOLDFAST_PARTITION_START": ByteNotation.hex.text(partition.range.start.bytes),

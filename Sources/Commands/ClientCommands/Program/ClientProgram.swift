@@ -137,7 +137,7 @@ public struct ClientProgram: Sendable {
             }
             if error.code == .staleToken, !context.fences.isEmpty {
                 context.note(
-                    "Writes carry the tokens in \(CommandContext.fenceVariable). If this cluster issued them, one is no longer valid, and the program must stop. For a write to another cluster, unset that variable."
+                    "Writes carry the tokens in \(FencingToken.variable). If this cluster issued them, one is no longer valid, and the program must stop. For a write to another cluster, unset that variable."
                 )
             }
             await context.explainDenial(error, line)

@@ -20,8 +20,6 @@ struct CommandContext: Sendable {
     /// Whether the output has names that others have chosen. They must not reverse the text of a log or a pager either.
     private let printsNames: Bool
 
-    static let fenceVariable = FencingToken.variable
-
     /// The fencing tokens from the parent process.
     let fences: [FencingToken]
 
@@ -64,7 +62,7 @@ struct CommandContext: Sendable {
         return console.isTerminal(.output) || options.format == .table ? .visible : .text
     }
 
-    /// The value of ``fenceVariable`` for a child process, with an additional token.
+    /// The value of `HOLDFAST_FENCE` for a child process, with an additional token.
     func fenceText(adding token: FencingToken) -> String {
         (fences + [token]).map(\.description).joined(separator: " ")
     }

@@ -226,10 +226,10 @@ private struct QueueWorkCommand: SupervisingCommand {
                 }
                 invariant(left > 0, "no attempt begins after --limit is reached")
                 left -= 1
-                variables[CommandContext.fenceVariable] = context.fenceText(adding: item.token)
+                variables[FencingToken.variable] = context.fenceText(adding: item.token)
                 #if Mutations
                     if left < limit - 1, hasMutation(.laterItemsLackToken) {
-                        variables[CommandContext.fenceVariable] = nil
+                        variables[FencingToken.variable] = nil
                     }
                 #endif
                 do {

@@ -145,7 +145,7 @@ struct TopicConsumeCommand: SupervisingCommand {
                     retries.run = (first, last, messages.count)
                     var variables = [
                         "HOLDFAST_OFFSET": "\(first)", "HOLDFAST_ATTEMPT": "\(retries.attempt)",
-                        CommandContext.fenceVariable: context.fenceText(adding: share.token),
+                        FencingToken.variable: context.fenceText(adding: share.token),
                     ]
                     variables["HOLDFAST_PARTITION"] = share.partition.map { "\($0.number)" }
                     variables["HOLDFAST_PARTITION_EPOCH"] = share.partition.map { "\($0.token.number)" }

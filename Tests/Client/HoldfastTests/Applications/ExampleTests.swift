@@ -1,6 +1,6 @@
 import FoundationEssentials
 import HoldfastFoundation
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 import TimeTestKit
 

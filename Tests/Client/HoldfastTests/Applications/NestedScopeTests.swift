@@ -1,6 +1,6 @@
 import Determinism
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 import TimeTestKit
 

@@ -1,5 +1,5 @@
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import LinuxSystem
 import Testing
 import TimeTestKit

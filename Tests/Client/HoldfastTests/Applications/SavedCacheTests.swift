@@ -1,6 +1,6 @@
 import FoundationEssentials
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import Testing
 import TimeTestKit
 

@@ -1,5 +1,5 @@
 import HoldfastFoundation
-import HoldfastTestKit
+import HoldfastTestServer
 import SizeTestKit
 import Testing
 import TimeTestKit

@@ -1,6 +1,6 @@
 import Foundation
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 
 /// A real etcd server, if the machine has one. Tests how the library works with servers without Holdfast's own services.
 enum EtcdServer {

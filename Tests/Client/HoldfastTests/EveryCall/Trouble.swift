@@ -1,4 +1,4 @@
-import HoldfastTestKit
+import HoldfastTestServer
 
 /// The fault that happens at a certain call of a client.
 enum Trouble: CaseIterable {

@@ -3,7 +3,7 @@ import Coordination
 import EtcdAPI
 import EtcdFiles
 import Holdfast
-import HoldfastTestKit
+import HoldfastTestServer
 import LinuxSystem
 import MVCC
 import Server
