@@ -459,7 +459,8 @@ let clientTests = inFolder(
             "HoldfastTests",
             [
                 "ClientCore", "Determinism", "EtcdAPI", "Holdfast", "HoldfastAPI", "HoldfastFoundation",
-                "HoldfastTestServer", "LinuxSystem", "Protobuf", "Server", "ServerConfiguration", "TimeTestKit",
+                "HoldfastTestKit", "HoldfastTestServer", "LinuxSystem", "Protobuf", "Server", "ServerConfiguration",
+                "TimeTestKit",
             ]),
     ])
 

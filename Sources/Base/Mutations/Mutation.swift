@@ -363,7 +363,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case releasesAfterLoss = 641
     case releaseIsNotRepeated = 644
     case retryReplacesNewItem = 645
-    case takeTrustsOwnView = 900
     case feedForgetsEarlierParts = 646
     case skipPassesOwnMessage = 647
     case watchKeepsFragments = 648
@@ -393,10 +392,6 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case transactionDeletesStandIn = 712
     case plainWriteLogsNoTokens = 713
     case memberChangeSkipsTokens = 714
-    case hungHandoverStaysUnseen = 910
-    case busyConsumerLooksStuck = 911
-    case newConsumerLooksStuck = 912
-    case stallsCheckNoPermission = 913
     case waiterLosesPlaceInOutage = 720
     case resumedMemberKeepsEpochs = 721
     case releaseDropsWrites = 722
@@ -468,6 +463,11 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case stopCancelsCheckpoint = 893
     case skipPassesUncommittedBatch = 894
     case graceOutlastsLoss = 895
+    case takeTrustsOwnView = 900
+    case hungHandoverStaysUnseen = 910
+    case busyConsumerLooksStuck = 911
+    case newConsumerLooksStuck = 912
+    case stallsCheckNoPermission = 913
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

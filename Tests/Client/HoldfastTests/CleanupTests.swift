@@ -1,7 +1,7 @@
 import ClientCore
 import EtcdAPI
 import HoldfastAPI
-import HoldfastTestServer
+import HoldfastTestKit
 import Testing
 import TimeTestKit
 

@@ -1,6 +1,6 @@
 import EtcdAPI
 import HoldfastAPI
-import HoldfastTestServer
+import HoldfastTestKit
 import Testing
 import TimeTestKit
 
