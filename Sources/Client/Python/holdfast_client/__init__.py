@@ -1,4 +1,4 @@
-"""A client of Holdfast: fenced locks, elections, keys, unique names, topics and partitions.
+"""A client of Holdfast: fenced locks, elections, keys, unique names, topics, queues and partitions.
 
     with Client() as holdfast:                      # HOLDFAST_ENDPOINTS
         with holdfast.lock("jobs/nightly") as lock:
@@ -16,15 +16,15 @@ from ._feeds import Writes
 from ._following import AsyncCache, AsyncFollower
 from ._groups import PartitionConsumer
 from ._holds import Hold, Session
-from ._keys import Condition, Delete, Event, Get, KeyValue, Listing, Put, Reader, TransactionResult
+from ._keys import Condition, Delete, Enqueue, Event, Get, KeyValue, Listing, Put, Reader, TransactionResult
 from ._locks import HeldLock
 from ._names import Claim
 from ._partitions import Partition
-from ._queues import Enqueue, FailedItem, QueueItem, QueueStatus
+from ._queues import FailedItem, QueueItem, QueueStatus
 from ._routing import Member, PartitionTable
 from ._settings import Settings
 from ._stop import Stop
-from ._topics import Consumer, Message
+from ._topics import Consumer, Message, TopicStatus
 from ._transactions import AsyncTransaction
 from ._wire import Bytes
 from .aio import AsyncClient
@@ -53,6 +53,6 @@ __all__ = [
     "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "Items", "KeyValue", "LimitReached", "Listing",
     "LockLost", "Member", "Message", "Messages", "NotFound", "Outcome", "Partition", "PartitionConsumer",
     "PartitionMessages", "PartitionTable", "PermissionDenied", "Put", "QueueItem", "QueueStatus", "Reader", "Session",
-    "Settings", "Stop", "Stopped", "Taken", "Transaction", "TransactionResult", "Unavailable", "Writes", "WrongCluster",
-    "fence_transaction", "fence_transaction_async",
+    "Settings", "Stop", "Stopped", "Taken", "TopicStatus", "Transaction", "TransactionResult", "Unavailable", "Writes",
+    "WrongCluster", "fence_transaction", "fence_transaction_async",
 ]

@@ -17,7 +17,7 @@ class Transaction:
 
     def __init__(self, core: AsyncTransaction) -> None:
         self._core = core
-        self.put, self.delete, self.publish = core.put, core.delete, core.publish
+        self.put, self.delete, self.enqueue, self.publish = core.put, core.delete, core.enqueue, core.publish
 
     def get(self, key: Bytes) -> KeyValue | None:
         """None if the key does not exist. A key that this transaction has put has the revisions 0."""

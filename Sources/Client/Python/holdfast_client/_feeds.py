@@ -78,7 +78,7 @@ def last_of_each_key(writes: Writes) -> list[Put | Delete]:
     last: dict[tuple[bytes, bool], Put | Delete] = {}
     for write in writes or ():
         if not isinstance(write, Put | Delete):
-            raise TypeError("`apply` must return None, or only Put and Delete")
+            raise TypeError("`apply` must return None, or only Put, Delete and Enqueue")
         last[_wire.to_bytes(write.key), isinstance(write, Delete) and write.prefix] = write
     return list(last.values())
 

@@ -2,12 +2,12 @@
 
 import contextlib
 import math
-import threading
 from collections.abc import Awaitable, Callable
 
 from . import _wire
 from ._holds import RESTARTING
 from ._partitions import _PARTITIONS, Partition, Partitions
+from ._stop import Stop
 from ._topics import Consuming, Message, Topics, WasReset
 from ._wire import Bytes
 
@@ -19,7 +19,8 @@ class PartitionConsumer(Consuming):
 
     def __init__(self, client: Topics, topic: str, group: str, partition: Partition, key: KeyOfMessage | None) -> None:
         table = partition._table
-        super().__init__(client, topic, f"{group}/{partition.number}{table._consumers.get('suffix', '')}", partition)
+        name = f"{group}/{partition.number}{table._consumers.get('suffix', '')}"
+        super().__init__(client, topic, name, partition, partition.stopped)
         #: Has the number and the fencing token.
         self.partition = partition
         self._key, self._partitions = key, table._initial
@@ -37,20 +38,12 @@ class PartitionConsumer(Consuming):
             return self.partition.contains(self._key(message))
         return message.offset % self._partitions == self.partition.number
 
-    def _is_stopping(self) -> bool:
-        return self.partition.stopped.is_set()
-
     async def next(self, timeout: float | None = None) -> Message | None:
         """Commits the messages before. None after `timeout` seconds, or once the work has to return."""
         until = self._client._until(timeout)
         if self._first is not None and not await self._commit(until):
             return None
         return next(iter(await self.next_batch(1, until - self._runtime.now())), None)
-
-    async def __anext__(self) -> Message:
-        if (message := await self.next()) is None:
-            raise StopAsyncIteration
-        return message
 
 
 class Groups(Topics, Partitions):
@@ -59,11 +52,11 @@ class Groups(Topics, Partitions):
         topic: str,
         group: str,
         name: str,
-        work: Callable[[PartitionConsumer], Awaitable[None]],
+        work: Callable[[PartitionConsumer], Awaitable[object]],
         *,
         key: KeyOfMessage | None = None,
         partitions: int = 8,
-        stop: threading.Event | None = None,
+        stop: Stop | None = None,
         ttl: float = 10,
         metadata: Bytes = b"",
         weight: int = 1,

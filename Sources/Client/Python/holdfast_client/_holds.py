@@ -2,6 +2,8 @@
 
 import contextlib
 import math
+import os
+import socket
 import threading
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 
@@ -29,6 +31,11 @@ _CLEANUP_SECONDS = 60
 # A wait does not count the time in which the machine is suspended.
 _WAIT_SECONDS_MAX = 1.0
 _WORK_POLL_SECONDS = 0.1
+
+
+def process_label() -> str:
+    """Names this process in lists of holders, and in findings about stuck work."""
+    return f"{socket.gethostname()} pid {os.getpid()}"
 
 
 class LossEvent(threading.Event):

@@ -12,6 +12,7 @@ from ._calls import Call, Check
 from ._cluster import Cluster
 from ._cursors import Cursor
 from ._holds import Session
+from ._items import check_queue, item_ids_of, new_item_id
 from ._scopes import Sessions
 from ._streams import Stream
 from ._turns import end_lasting
@@ -21,6 +22,7 @@ from .errors import Conflict, HistoryGone, HoldfastError, InvalidRequest, LimitR
 _PAGE_KEYS = 1_000
 _LISTINGS_MAX = 5
 _Item = TypeVar("_Item")
+_Operation = TypeVar("_Operation")
 
 
 @dataclass(frozen=True)
@@ -117,6 +119,25 @@ class Put:
     def _encoded(self) -> bytes:
         lease = _wire.field(3, self.session.lease) if self.session else b""
         return _wire.field(2, _wire.field(1, self.key) + _wire.field(2, self.value) + lease)
+
+
+class Enqueue(Put):
+    """Adds an item to a queue, together with other writes. Each object is one item.
+
+    holdfast.transaction([], [Put("users/ann", "new"), Enqueue("mail", "welcome ann")])
+    """
+
+    def __init__(self, queue: str, value: Bytes) -> None:
+        check_queue(queue)
+        super().__init__(f"{queue}/{new_item_id()}", value)
+
+    @property
+    def id(self) -> str:
+        """In a write with a `request_id` the item gets another one, which follows from that."""
+        return str(self.key).rpartition("/")[2]
+
+    def _with_id(self, item_id: str) -> Put:
+        return Put(str(self.key).removesuffix(self.id) + item_id, self.value)
 
 
 @dataclass(frozen=True)
@@ -336,11 +357,9 @@ class Keys(Sessions):
 
         Raises HistoryGone if the cluster was set back to before the read of an `unchanged`.
         """
-        request = {
-            "compare": [condition._message for condition in when],
-            "success": [operation._message() for operation in then],
-            "failure": [operation._message() for operation in otherwise],
-        }
+        both = [operation._message() for operation in await self._repeatable([*then, *otherwise], request_id)]
+        compare = [condition._message for condition in when]
+        request = {"compare": compare, "success": both[: len(then)], "failure": both[len(then) :]}
         headers = [(await self._cursor_of(when)).header]
         response = await self._write("/v3/kv/txn", request, headers=headers, request_id=request_id)
         cursor = Cursor().after(response)
@@ -362,6 +381,13 @@ class Keys(Sessions):
             )
             raise HoldfastError(message, Outcome.UNKNOWN, "APPLIED")
         return result
+
+    async def _repeatable(self, operations: Sequence[_Operation], request_id: str | None) -> Sequence[_Operation | Put]:
+        """A repeated request must have the same contents, so the IDs of its new items follow from its own."""
+        if request_id is None or not any(isinstance(operation, Enqueue) for operation in operations):
+            return operations
+        ids = iter(await item_ids_of(self, request_id, len(operations)))
+        return [one._with_id(next(ids)) if isinstance(one, Enqueue) else one for one in operations]
 
     async def _cursor_of(self, when: Sequence[Condition]) -> Cursor:
         """A request has room for one. A read from before a change of leader needs a check of its own."""

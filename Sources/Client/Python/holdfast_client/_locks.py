@@ -3,8 +3,6 @@
 import contextlib
 import functools
 import math
-import os
-import socket
 import threading
 from collections.abc import AsyncIterator, Sequence
 
@@ -13,7 +11,7 @@ from ._calls import Check
 from ._cluster import log
 from ._cursors import Cursor
 from ._entries import LOCKS, Entry, Terms
-from ._holds import Hold, LossEvent, Session, check_of
+from ._holds import Hold, LossEvent, Session, check_of, process_label
 from ._keys import Delete, Keys, KeyValue, Put
 from ._runtime import Backoff, Task
 from ._scopes import SCOPE, current_caller
@@ -64,7 +62,7 @@ class HeldLock(Hold):
         If that fails, leaving the block raises the error.
         """
         if not all(isinstance(write, Put | Delete) for write in writes):
-            raise TypeError("only Put and Delete can be written on release")
+            raise TypeError("only Put, Delete and Enqueue can be written on release")
         self.check()
         self._writes += writes
 
@@ -135,7 +133,7 @@ class Locks(Keys):
         if shared and permits is not None:
             raise ValueError("use either shared or permits")
         mode = "PERMIT" if permits is not None else "SHARED" if shared else "EXCLUSIVE"
-        fields = {"mode": mode, "permits": permits or 0, "label": label or f"{socket.gethostname()} pid {os.getpid()}"}
+        fields = {"mode": mode, "permits": permits or 0, "label": label or process_label()}
         return self._holding(Terms(names, False, fields, ttl, lock_delay, session, stop), wait, max_hold)
 
     def leadership(
@@ -158,7 +156,7 @@ class Locks(Keys):
 
         The other arguments and the errors are those of `lock`.
         """
-        fields = {"value": _wire.encode(value), "label": f"{socket.gethostname()} pid {os.getpid()}"}
+        fields = {"value": _wire.encode(value), "label": process_label()}
         terms = Terms([name], True, fields, ttl, lock_delay, session, stop)
         return self._holding(terms, wait, max_hold)
 

@@ -5,8 +5,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from . import _wire
-from ._keys import Delete, Put
-from ._scopes import Sessions
+from ._cursors import Cursor
+from ._keys import Delete, Keys, Put
 from ._wire import JSON, Bytes
 from .errors import Conflict, NotFound, Taken
 
@@ -34,7 +34,7 @@ def _terms(ttl: float | None, metadata: Bytes) -> JSON:
     return {"milliseconds": math.ceil((ttl or 0) * 1000), "metadata": _wire.encode(metadata)}
 
 
-class Names(Sessions):
+class Names(Keys):
     async def create_namespace(self, namespace: str, steps: Sequence[str] = ()) -> bool:
         """Creates it unless it exists, and returns whether it is new. `steps` say which names count as the same.
 
@@ -80,7 +80,7 @@ class Names(Sessions):
         terms = {"action": "CLAIM", "owner": owner, **_terms(ttl, metadata)}
         request = {
             "changes": [{"namespace": namespace, "value": name, **terms} for namespace, name in names],
-            "transaction": _wire.transaction(write._encoded() for write in writes),
+            "transaction": _wire.transaction(write._encoded() for write in await self._repeatable(writes, request_id)),
         }
         try:
             response = await self._write(f"{_UNIQUE}/change", request, request_id=request_id)
@@ -102,6 +102,12 @@ class Names(Sessions):
         """Claims the new name and releases the old one, in one step."""
         return await self._change("RENAME", namespace, name, owner, {"new_value": new_name}, request_id)
 
+    async def transfer_claim(
+        self, namespace: str, name: str, owner: str, new_owner: str, *, request_id: str | None = None
+    ) -> Claim:
+        """Gives the name to another owner. It is never free in between."""
+        return await self._change("TRANSFER", namespace, name, owner, {"new_owner": new_owner}, request_id)
+
     async def release_claim(self, namespace: str, name: str, owner: str, *, request_id: str | None = None) -> None:
         await self._change("RELEASE", namespace, name, owner, {}, request_id)
 
@@ -109,6 +115,17 @@ class Names(Sessions):
         """The claim of this name in any spelling; None if no one has it."""
         found = (await self._read(f"{_UNIQUE}/find", {"namespace": namespace, "values": [name]}))["claims"][0]
         return _claim(found) if found.get("state") == "TAKEN" else None
+
+    async def list_claims(self, namespace: str, *, prefix: str = "") -> list[Claim]:
+        """The claims at one revision. `prefix` is the beginning of a name as the namespace compares it."""
+        request: JSON = {"namespace": namespace, "prefix": prefix}
+        claims, cursor = list[Claim](), Cursor()
+        while True:
+            page, cursor = await self._read_after(cursor, f"{_UNIQUE}/list", request)
+            claims += map(_claim, page.get("claims", []))
+            if not page.get("next"):
+                return claims
+            request = {"revision": _wire.revision(page), **request, "after": page["next"]}
 
     async def _change(
         self, action: str, namespace: str, name: str, owner: str, terms: JSON, request_id: str | None

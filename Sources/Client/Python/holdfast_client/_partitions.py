@@ -3,8 +3,6 @@
 import contextlib
 import heapq
 import math
-import os
-import socket
 import threading
 from collections.abc import Awaitable, Callable, Mapping
 
@@ -12,20 +10,18 @@ from . import _wire
 from ._calls import Call, Check, seconds_left
 from ._cluster import log
 from ._cursors import Cursor, is_of_other_history
-from ._holds import PASSING, RESTARTING, Hold, Lease, LossEvent, Session, check_of, relying_on
+from ._holds import PASSING, RESTARTING, Hold, Lease, LossEvent, Session, check_of, process_label, relying_on
 from ._keys import Keys, _Watch
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
 from ._scopes import work_for
-from ._stop import Stop
+from ._stop import POLL_SECONDS, Stop
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Stopped, Unavailable
 
 _PARTITIONS = "/holdfast/v1/partitions"
 _TABLE = f"{_PARTITIONS}/table"
 _KEYS_REPORTED_MAX, _LOADS_REPORTED_MAX = 16, 512
-#: How often a member looks at its `stop`.
-_POLL_SECONDS = 0.1
 _WARNING_SECONDS = 5
 
 
@@ -96,7 +92,7 @@ class Partition(Hold):
             interrupter.fire()
 
 
-Work = Callable[[Partition], Awaitable[None]]
+Work = Callable[[Partition], Awaitable[object]]
 
 
 def _check_open(holds: list[Hold]) -> None:
@@ -172,7 +168,7 @@ class _Member:
         try:
             while not stop.is_set():
                 check()
-                if await self._wake.wait(_POLL_SECONDS) and self._table:
+                if await self._wake.wait(POLL_SECONDS) and self._table:
                     self._wake.clear()
                     await self._settle(self._table, check)
                 await self._report()
@@ -187,7 +183,7 @@ class _Member:
                     self._wake.clear()
                     # A task that awaits this one passes its own cancellation on.
                     with contextlib.suppress(*([Cancelled] if self._are_all_cancelled else [])):
-                        await self._wake.wait(_POLL_SECONDS)
+                        await self._wake.wait(POLL_SECONDS)
                     self._supervise(is_leaving=True)
             finally:
                 follower.cancel()
@@ -375,7 +371,7 @@ class Partitions(Keys):
         await self._stay(f"{_PARTITIONS}/join", {}, group, name, work, stop, ttl, metadata, weight, zone, grace)
 
     async def _stay(
-        self, path: str, fields: JSON, group: str, name: str, work: Work, stop: threading.Event | None, ttl: float,
+        self, path: str, fields: JSON, group: str, name: str, work: Work, stop: Stop | None, ttl: float,
         metadata: Bytes, weight: int, zone: str, grace: float | None,
     ) -> None:
         """Joins with these further fields, and again after each lost lease."""
@@ -388,7 +384,7 @@ class Partitions(Keys):
             "zone": zone,
             "metadata": _wire.encode(metadata),
             "knows_ranges": True,
-            "process": f"{socket.gethostname()} pid {os.getpid()}",
+            "process": process_label(),
         }
         stop, backoff, check = stop or threading.Event(), Backoff(self._runtime), self._check()
         joined: _Member | None = None

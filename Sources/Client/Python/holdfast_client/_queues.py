@@ -4,11 +4,7 @@ import contextlib
 import functools
 import inspect
 import math
-import os
 import secrets
-import socket
-import threading
-import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 
@@ -16,17 +12,16 @@ from . import _holds, _wire
 from ._calls import Call
 from ._cluster import log
 from ._entries import LOCKS
-from ._holds import RESTARTING, Hold, Session, check_of
-from ._keys import Delete, Put
+from ._holds import RESTARTING, Hold, Session, check_of, process_label
+from ._keys import Delete, Enqueue, Put
 from ._locks import _WATCH_DELAY, Locks
 from ._runtime import Backoff, Cancelled
+from ._stop import POLL_SECONDS, Stop, is_stopped
 from ._turns import begin_lasting, end_lasting
 from ._wire import JSON, Bytes
-from .errors import HoldfastError, InvalidRequest, LimitReached, LockLost, NotFound, Outcome, Unavailable
+from .errors import HoldfastError, LimitReached, LockLost, NotFound, Outcome, Unavailable
 
 _QUEUES = "/holdfast/v1/queues"
-#: How often an idle worker looks at its `stop`.
-_POLL_SECONDS = 0.1
 _DELAY_SECONDS_MAX = 30
 _REASON_BYTES_MAX = 1_024
 
@@ -37,33 +32,6 @@ def _text(value: bytes) -> str:
 
 def _exceeds_rate(error: LimitReached) -> bool:
     return error._class == "wait/rate" and error.outcome is Outcome.NOT_APPLIED
-
-
-class Enqueue(Put):
-    """Adds an item to a queue, together with other writes. Each object is one item.
-
-    holdfast.transaction([], [Put("users/ann", "new"), Enqueue("mail", "welcome ann")])
-    """
-
-    def __init__(self, queue: str, value: Bytes) -> None:
-        parts = queue.split("/")
-        if any(part.endswith((".taken", ".attempts", ".failed")) for part in parts):
-            raise InvalidRequest("no part of a queue's name can end with .taken, .attempts or .failed")
-        if f"{queue}/".startswith(("holdfast/feeds/", "holdfast/relays/")):
-            raise InvalidRequest("the keys below holdfast/feeds/ and holdfast/relays/ are those of feeds and relays")
-        if any("t18" <= f"{part}/" < "t1g" for part in parts[1:]):
-            raise InvalidRequest(
-                f"the keys of queue {queue} would lie among the items of another: "
-                "each part after a slash must sort before t18 or after t1f"
-            )
-        # The permission for a queue covers the years 2024 to 2043. Other times are moved into them.
-        now = time.time_ns()
-        now = now if 0x18 <= now >> 56 <= 0x1F else 0x18 << 56 | now % (1 << 56)
-        super().__init__(f"{queue}/t{now:016x}{secrets.token_hex(8)}", value)
-
-    @property
-    def id(self) -> str:
-        return str(self.key).rpartition("/")[2]
 
 
 class QueueItem(Hold):
@@ -134,7 +102,7 @@ class _Worker:
     client: "Queues"
     queue: str
     process: Process
-    stop: threading.Event
+    stop: Stop | None
     attempts: int
     retry_delay: float | None
     own_ids: bool
@@ -145,21 +113,21 @@ class _Worker:
     async def serve(self, session: Session) -> None:
         """Returns when it is stopped. After an error the lease must end, because it may have an item."""
         has_more, is_registered = True, False
-        while not self.stop.is_set():
+        while not is_stopped(self.stop):
             if not has_more:
                 is_registered = is_registered or await self._register(session)
                 await self._wait(session)
-            if not self.stop.is_set():
+            if not is_stopped(self.stop):
                 has_more = await self._take(session)
 
     async def pause(self, seconds: float) -> None:
         runtime, until = self.client._runtime, self.client._until(seconds)
-        while not self.stop.is_set() and runtime.now() < until:
-            await runtime.signal().wait(min(until - runtime.now(), _POLL_SECONDS))
+        while not is_stopped(self.stop) and runtime.now() < until:
+            await runtime.signal().wait(min(until - runtime.now(), POLL_SECONDS))
 
     async def _register(self, session: Session) -> bool:
         """`holdfast queue list` counts the entries of this lock. Nothing else depends on it."""
-        label = f"{socket.gethostname()} pid {os.getpid()}"
+        label = process_label()
         entry = {"name": f"holdfast/queues/{self.queue}", "lease": session.lease, "mode": "SHARED", "label": label}
         try:
             await self.client._cluster.call(Call(f"{LOCKS}/acquire", entry, is_write=True, check=check_of(session)))
@@ -172,9 +140,9 @@ class _Worker:
         holds = self.client._check(session)
 
         def check() -> float:
-            if self.stop.is_set():
+            if is_stopped(self.stop):
                 raise LockLost("the worker is stopping")
-            return min(holds(), _POLL_SECONDS)
+            return min(holds(), POLL_SECONDS)
 
         request = self._request(own_ids=self.own_ids, report_other_key=not self.has_reported_key)
         waiting = Call(f"{_QUEUES}/wait", request, check=check, deadline=math.inf, silence=math.inf, is_new=True)
@@ -182,7 +150,7 @@ class _Worker:
         try:
             self._report(await self.client._cluster.call(waiting))
         except LockLost:
-            if not self.stop.is_set():
+            if not is_stopped(self.stop):
                 raise
         finally:
             end_lasting(self)
@@ -224,7 +192,7 @@ class _Worker:
         except LimitReached as error:
             if not _exceeds_rate(error):
                 raise
-            await self.pause(_POLL_SECONDS)
+            await self.pause(POLL_SECONDS)
             return True
         except (Cancelled, KeyboardInterrupt):
             # With the same request ID the call returns the item that it has taken.
@@ -242,7 +210,7 @@ class _Worker:
 
     async def _attempt(self, session: Session, item: QueueItem, named: JSON) -> None:
         try:
-            if self.stop.is_set():
+            if is_stopped(self.stop):
                 return await self._give_back(session, named)
             if item.attempt > self.attempts:
                 reason = f"its worker was lost in attempt {item.attempt - 1}, or allowed more attempts"
@@ -308,18 +276,18 @@ class _Worker:
 
 
 class Queues(Locks):
-    async def enqueue(self, queue: str, value: Bytes) -> str:
-        """Adds an item to a queue, and returns its ID. In a transaction use `Enqueue`."""
-        item = Enqueue(queue, value)
-        await self._write("/v3/kv/put", item._message()["request_put"])
-        return item.id
+    async def enqueue(self, queue: str, value: Bytes, *, request_id: str | None = None) -> str:
+        """Adds an item to a queue, and returns its ID. With other writes use `Enqueue`."""
+        [item] = await self._repeatable([Enqueue(queue, value)], request_id)
+        await self.put(item.key, item.value, request_id=request_id)
+        return str(item.key).rpartition("/")[2]
 
     async def work(
         self,
         queue: str,
         process: Process,
         *,
-        stop: threading.Event | None = None,
+        stop: Stop | None = None,
         attempts: int = 5,
         retry_delay: float | None = None,
         ttl: float = 10,
@@ -342,9 +310,9 @@ class Queues(Locks):
         """
         if attempts < 1 or not 0 <= (retry_delay or 0) <= 1e9:
             raise ValueError("attempts must be at least 1, and retry_delay 0 to 10^9 seconds")
-        worker = _Worker(self, queue, process, stop or threading.Event(), attempts, retry_delay, own_ids)
+        worker = _Worker(self, queue, process, stop, attempts, retry_delay, own_ids)
         check, backoff = self._check(), Backoff(self._runtime)
-        while not worker.stop.is_set():
+        while not is_stopped(stop):
             try:
                 async with self._lease(ttl, check) as lease:
                     await worker.serve(await lease.confirmed(check, self._until(self._cluster.configuration.timeout)))

@@ -5,7 +5,7 @@ import math
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from dataclasses import dataclass
-from typing import Literal
+from typing import Literal, TypeVar
 
 from . import _wire
 from ._calls import SILENCE_SECONDS, Call, Check
@@ -16,14 +16,16 @@ from ._keys import Condition, Delete, Put, Reader
 from ._locks import HeldLock, Locks
 from ._runtime import Backoff
 from ._stop import Stop, is_stopped
+from ._transactions import AsyncTransaction, Transactions
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, LockLost, Outcome
 
+_Result = TypeVar("_Result")
 _TOPICS = "/holdfast/v1/topics"
 _PARTITIONS_MAX = 1024
 # How often a consumer without messages looks for a reset.
 _RESET_SECONDS = 2.0
-# How often one that waits for a batch looks whether it has to stop.
+# How often one that waits for messages looks whether it has to stop.
 _STOP_SECONDS = 0.2
 # CommitRequest.Change. Members that do not know the number reject it.
 _BATCH = 3
@@ -40,6 +42,15 @@ class Message:
     @property
     def text(self) -> str:
         return self.value.decode()
+
+
+@dataclass(frozen=True)
+class TopicStatus:
+    #: The offsets of the oldest stored message, and of the next one that is published.
+    first: int
+    next: int
+    #: For each consumer, and each partition of a group: the offset of the first message that it has not committed.
+    positions: dict[str, int]
 
 
 def _description(topic: str, cursor: Cursor, check: Check) -> Call:
@@ -73,8 +84,8 @@ class WasReset(LockLost):
 class Consuming(_Subscription):
     """Asking for the next message commits those before it. Asking for a batch commits nothing."""
 
-    def __init__(self, client: "Topics", topic: str, name: str, lock: Hold) -> None:
-        self._client, self._name = client.under(lock), name
+    def __init__(self, client: "Topics", topic: str, name: str, lock: Hold, stop: Stop | None) -> None:
+        self._client, self._name, self._stop = client.under(lock), name, stop
         super().__init__(client._cluster, topic, 0, _START, self._client._check_of_reader())
         # `topic reset` replaces the stored token. Commits also carry the fence of the lock, so its holder can adopt it.
         self._token, self._committed, self._delivered = lock.token, -1, 0
@@ -155,12 +166,14 @@ class Consuming(_Subscription):
         self._look_at = self._client._until(_RESET_SECONDS)
 
     async def next(self, timeout: float | None = None) -> Message | None:
+        """Commits the messages before. None after `timeout` seconds, or once the work has to return."""
         until = self._client._until(timeout)
         # A commit notices a reset. A call that has nothing to commit must look for one before it delivers.
         has_looked = self._committed < self._delivered
-        while await self._commit(until):
+        while await self._commit(until) and not is_stopped(self._stop):
             try:
-                message = await super().next(min(until, self._look_at) - self._runtime.now())
+                seconds = min(until, self._look_at) - self._runtime.now()
+                message = await super().next(min(seconds, _STOP_SECONDS) if self._stop else seconds)
             except HistoryGone as error:
                 if await self._follow_reset_after(error, until):
                     continue
@@ -182,18 +195,15 @@ class Consuming(_Subscription):
     def _is_own(self, message: Message) -> bool:
         return True
 
-    def _is_stopping(self) -> bool:
-        return False
-
     async def next_batch(self, limit: int = 100, timeout: float | None = None) -> list[Message]:
         """Waits for a message, and returns it with those that have arrived after it. Only `commit` commits them.
 
-        The list is empty after `timeout` seconds, and in a group once the work has to return.
+        The list is empty after `timeout` seconds, at `stop`, and in a group once the work has to return.
         """
         if limit < 1:
             raise ValueError("a batch has at least one message")
         until, now = self._client._until(timeout), self._runtime.now
-        while not self._is_stopping():
+        while not is_stopped(self._stop):
             if now() >= self._look_at:
                 await self._look_for_reset()
             try:
@@ -241,15 +251,34 @@ class Consuming(_Subscription):
         nothing is written. If a condition of `when` is false, it raises Conflict, and neither writes nor commits.
         """
         if not all(isinstance(write, Put | Delete) for write in writes):
-            raise TypeError("only Put and Delete can be written in a commit")
+            raise TypeError("only Put, Delete and Enqueue can be written in a commit")
         if not writes and not when:
             await self._commit(math.inf)
         elif self._first is not None:
-            await self._commit_batch(writes, when)
+            self._awaits_result = True
+            # The cluster must have the messages, and what the conditions have read.
+            read = Condition({"key": _wire.encode(f"\0holdfast/topic/{self._topic}\0s")}, self._stream.cursor)
+            cursor = await self._client._cursor_of([read, *when])
+            if not await self._commit_batch(writes, [one._message for one in when], cursor):
+                raise Conflict(f"a condition is false, so consumer {self._name} has not committed")
 
-    async def _commit_batch(self, writes: Sequence[Put | Delete], when: Sequence[Condition]) -> None:
-        """All its attempts have one request ID, so an error has the outcome of all."""
+    async def transact(
+        self, function: Callable[[AsyncTransaction], Awaitable[_Result]], *, attempts: int = 50
+    ) -> _Result | None:
+        """Commits the messages so far in one step with a transaction, which so takes effect exactly once for each.
+
+            messages.transact(lambda transaction: transaction.put("last", batch[-1].value))
+
+        The function is that of the client's `transact`: it runs again after a conflict. It cannot publish, and
+        `--max-txn-ops` limits its reads too. Without messages to commit it does not run, and the result is None.
+        """
+        if self._first is None:
+            return None
         self._awaits_result = True
+        return await self._client._transact(function, attempts, self._commit_batch, self._stream.cursor)
+
+    async def _commit_batch(self, writes: Sequence[Put | Delete], compare: Sequence[JSON], cursor: Cursor) -> bool:
+        """False if a comparison fails. All its attempts have one request ID, so an error has the outcome of all."""
         request = {
             "topic": self._topic,
             "consumer": self._name,
@@ -257,11 +286,8 @@ class Consuming(_Subscription):
             "first": self._first,
             "offset": self._delivered,
             "token": self._token,
-            "transaction": _wire.transaction((write._encoded() for write in writes), (one._message for one in when)),
+            "transaction": _wire.transaction((write._encoded() for write in writes), compare),
         }
-        # The cluster must have the messages, and what the conditions have read.
-        read = Condition({"key": _wire.encode(f"\0holdfast/topic/{self._topic}\0s")}, self._stream.cursor)
-        cursor = await self._client._cursor_of([read, *when])
         commit = await self._client._write_call(f"{_TOPICS}/commit", request)
         commit.deadline, commit.headers = math.inf, [*commit.headers, cursor.header]
         try:
@@ -271,16 +297,15 @@ class Consuming(_Subscription):
                 await self._follow_reset()
             raise
         if not _wire.number(response, "offset"):
-            raise Conflict(f"a condition is false, so consumer {self._name} has not committed")
+            return False
         self._committed = self._delivered
         self._clear_uncommitted()
+        return True
 
     async def __anext__(self) -> Message:
-        while not is_stopped(stop := self.lock._stop):
-            if message := await self.next(SILENCE_SECONDS if stop else None):
-                return message
-        await self.commit()
-        raise StopAsyncIteration
+        if (message := await self.next()) is None:
+            raise StopAsyncIteration
+        return message
 
     async def _commit(self, until: float) -> bool:
         while self._committed < self._delivered:
@@ -318,12 +343,12 @@ class Consumer(Consuming):
     """The messages of a consumer, while this process holds its lock."""
 
     def __init__(self, client: "Topics", topic: str, name: str, lock: HeldLock) -> None:
-        super().__init__(client, topic, name, lock)
+        super().__init__(client, topic, name, lock, lock._stop)
         #: Has the fencing token.
         self.lock = lock
 
 
-class Topics(Locks):
+class Topics(Locks, Transactions):
     async def create_topic(self, topic: str, *, max_messages: int = 0, max_bytes: int = 0, max_age: float = 0) -> bool:
         """Creates it unless it exists, and returns whether it is new. A limit of 0 is none."""
         record = f"\0holdfast/topic/{topic}\0s"
@@ -337,6 +362,13 @@ class Topics(Locks):
         """Appends up to 1,024 messages, each exactly once. Returns the offset of the first."""
         request = {"topic": topic, "payloads": list(map(_wire.encode, messages))}
         return int((await self._write(f"{_TOPICS}/publish", request, request_id=request_id))["offset"])
+
+    async def topic_status(self, topic: str) -> TopicStatus:
+        """A consumer is behind by `next` minus its position."""
+        status, _ = await self._describe(topic, _START)
+        first = int(status["first"])
+        positions = {one["consumer"]: _wire.number(one, "offset") or first for one in status.get("consumers", [])}
+        return TopicStatus(first, int(status["next"]), positions)
 
     @contextlib.asynccontextmanager
     async def subscribe(
@@ -372,7 +404,7 @@ class Topics(Locks):
         Asking for the next message commits the one before. Before you leave the block, call `messages.commit()`.
         That also takes writes, which then happen exactly once. `messages.next_batch()` returns several messages.
         Of several processes one holds the consumer's lock, and the others wait as in `lock`.
-        Once `stop` is set, that wait raises Stopped, and a loop over the messages commits and ends.
+        Once `stop` is set, that wait raises Stopped, a loop over the messages commits and ends, and a batch is empty.
         """
         # A percent sign is escaped only where two names would share a lock.
         name = consumer.replace("%", "%25") if "%2F" in consumer or "%25" in consumer else consumer

@@ -1,18 +1,20 @@
 """Transactions as code: a function reads at one revision, and its writes take effect if nothing of that has changed."""
 
 import dataclasses
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from typing import TypeVar
 
 from . import _wire
 from ._cursors import Cursor, is_of_other_history
 from ._holds import Session
-from ._keys import Delete, Keys, KeyValue, Listing, Put, key_values
+from ._keys import Delete, Enqueue, Keys, KeyValue, Listing, Put, key_values
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, InvalidRequest, Outcome
 
 _Result = TypeVar("_Result")
 _COMPARISONS_MAX = 16_384
+#: Sends writes and their comparisons as a part of another request, with a cursor. False if a comparison fails.
+Carrier = Callable[[Sequence[Put | Delete], Sequence[JSON], Cursor], Awaitable[bool]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -28,20 +30,15 @@ class _Comparison:
         keys = _wire.key_range(self.key, self.is_prefix)
         return {**keys, "result": result, "target": "MOD", "mod_revision": self.revision}
 
-    def encoded(self) -> bytes:
-        keys, field = _wire.key_range(self.key, self.is_prefix), _wire.field
-        compare = field(1, 2 if self.is_prefix else 0) + field(2, 2) + field(3, _wire.data(keys, "key"))
-        # The tag of range_end is 64, which takes two bytes.
-        return field(1, compare + field(6, self.revision) + b"\x82\x04" + field(1, _wire.data(keys, "range_end"))[1:])
-
 
 class AsyncTransaction:
     """One attempt of `transact`. Its reads see one revision and its own writes, which wait here until the end."""
 
-    def __init__(self, client: Keys) -> None:
-        self._client = client
+    def __init__(self, client: Keys, carrier: Carrier | None = None, after: Cursor | None = None) -> None:
+        """`after` covers what the caller has read before."""
+        self._client, self._carrier = client, carrier
         #: Those of the first read.
-        self._revision, self._cursor = 0, Cursor()
+        self._revision, self._cursor = 0, after or Cursor()
         #: The last change of each key that was read; 0 for a missing key.
         self._keys: dict[bytes, int] = {}
         self._prefixes: set[bytes] = set()
@@ -65,9 +62,17 @@ class AsyncTransaction:
         self._check_open()
         self._writes[_wire.to_bytes(key)] = Delete(key)
 
+    def enqueue(self, queue: str, value: Bytes) -> str:
+        """Adds an item to a queue in the same step as the writes, and returns its ID."""
+        item = Enqueue(queue, value)
+        self.put(item.key, item.value)
+        return item.id
+
     def publish(self, topic: str, *messages: Bytes) -> None:
         """Appends messages in the same step as the writes: up to 1,024, all to one topic."""
         self._check_open()
+        if self._carrier:
+            raise InvalidRequest("the transaction of a consumer's commit cannot publish")
         if self._messages and topic != self._topic:
             raise InvalidRequest("a transaction can publish to only one topic")
         self._topic = topic
@@ -97,14 +102,18 @@ class AsyncTransaction:
         while True:
             try:
                 listing = await self._list(key, is_prefix, self._cursor, self._revision)
-            except HistoryGone:
-                self._is_outdated = True
+            except HistoryGone as error:
+                self._is_outdated |= not self._is_gap_of_caller(error)
                 raise
             if not self._revision:
-                self._revision, self._cursor = listing.revision, listing._cursor
+                self._revision, self._cursor = listing.revision, listing._cursor._replace(accepts_restore=False)
             # Otherwise the first read of another task has chosen the revision meanwhile.
             if listing.revision == self._revision:
                 return listing.items
+
+    def _is_gap_of_caller(self, error: HistoryGone) -> bool:
+        """Whether the cluster lacks what was read before the transaction. Another attempt would not help."""
+        return is_of_other_history(error) and not self._revision and bool(self._cursor.text)
 
     async def _list(self, key: bytes, is_prefix: bool, cursor: Cursor, revision: int) -> Listing:
         if is_prefix:
@@ -123,26 +132,27 @@ class AsyncTransaction:
         if self._is_outdated:
             return False
         # Reads at one revision are serializable by themselves.
-        if not self._writes and not self._messages:
+        if not (self._writes or self._messages or self._carrier):
             return True
         if len(comparisons := self._comparisons()) > _COMPARISONS_MAX:
             raise InvalidRequest(f"a transaction that writes can read {_COMPARISONS_MAX} keys and prefixes: read fewer")
         try:
             return await self._send(comparisons, [self._writes[key] for key in sorted(self._writes)])
         except HistoryGone as error:
-            if not is_of_other_history(error) or error.outcome is Outcome.UNKNOWN:
+            if not is_of_other_history(error) or error.outcome is Outcome.UNKNOWN or self._is_gap_of_caller(error):
                 raise
             return False
 
     async def _send(self, comparisons: list[_Comparison], writes: list[Put | Delete]) -> bool:
-        headers = [self._cursor.header]
+        headers, compare = [self._cursor.header], [one.message() for one in comparisons]
+        if self._carrier:
+            return await self._carrier(writes, compare, self._cursor)
         if not self._messages:
-            request: JSON = {"compare": [one.message() for one in comparisons]}
-            request["success"] = [write._message() for write in writes]
+            request: JSON = {"compare": compare, "success": [write._message() for write in writes]}
             response = await self._client._write("/v3/kv/txn", request, headers=[*headers, "Holdfast-Read-Set: 1"])
             return bool(response.get("succeeded"))
-        fields = [*(one.encoded() for one in comparisons), *(_wire.field(2, write._encoded()) for write in writes)]
-        request = {"topic": self._topic, "payloads": self._messages, "transaction": _wire.encode(b"".join(fields))}
+        transaction = _wire.transaction((write._encoded() for write in writes), compare)
+        request = {"topic": self._topic, "payloads": self._messages, "transaction": transaction}
         response = await self._client._write("/holdfast/v1/topics/publish", request, headers=headers)
         return _wire.number(response, "offset") > 0
 
@@ -162,13 +172,19 @@ class Transactions(Keys):
         Its writes take effect in one step, and only if nothing that it has read has changed. Otherwise it runs again,
         so it should have no other effects. If it raises, nothing is written. After `attempts` runs it raises Conflict.
         """
+        return await self._transact(function, attempts)
+
+    async def _transact(
+        self, function: Callable[[AsyncTransaction], Awaitable[_Result]], attempts: int,
+        carrier: Carrier | None = None, after: Cursor | None = None,
+    ) -> _Result:
         if attempts < 1:
             raise ValueError("attempts must be at least 1")
         for attempt in range(attempts):
             if attempt > 1:
                 # Random pauses let one of many competing clients finish.
                 await self._runtime.signal().wait(self._runtime.random() * 2 ** min(attempt, 8) / 1000)
-            transaction = AsyncTransaction(self)
+            transaction = AsyncTransaction(self, carrier, after)
             try:
                 result = await function(transaction)
             except Exception:

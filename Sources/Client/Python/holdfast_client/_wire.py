@@ -94,13 +94,33 @@ def field(tag: int, value: Bytes | int) -> bytes:
     return bytes([*head, rest]) + content
 
 
+def _varint(message: bytes, start: int) -> tuple[int, int]:
+    """The number, and where it ends."""
+    end = next((at for at in range(start, len(message)) if message[at] < 0x80), len(message)) + 1
+    return sum((byte & 0x7F) << 7 * place for place, byte in enumerate(message[start:end])), end
+
+
+def number_in(message: bytes, tag: int) -> int:
+    """A field of a Protocol Buffers message that has only numbers, bytes and messages; 0 if it is missing."""
+    at = 0
+    while at < len(message):
+        head, at = _varint(message, at)
+        value, at = _varint(message, at)
+        if head == tag << 3:
+            return value
+        at += value if head & 7 == 2 else 0
+    return 0
+
+
 def _comparison(compare: JSON) -> bytes:
-    """A Compare of one key."""
+    """A Compare, from its JSON."""
     result = ["EQUAL", "GREATER", "LESS", "NOT_EQUAL"].index(compare.get("result", "EQUAL"))
     target = ["VERSION", "CREATE", "MOD", "VALUE", "LEASE"].index(compare["target"])
     name = ["version", "create_revision", "mod_revision", "value", "lease"][target]
     operand = data(compare, name) if name == "value" else number(compare, name)
-    return field(1, result) + field(2, target) + field(3, data(compare, "key")) + field(4 + target, operand)
+    # The tag of range_end is 64, which takes two bytes.
+    end = b"\x82\x04" + field(1, data(compare, "range_end"))[1:] if compare.get("range_end") else b""
+    return field(1, result) + field(2, target) + field(3, data(compare, "key")) + field(4 + target, operand) + end
 
 
 def transaction(operations: Iterable[bytes], conditions: Iterable[JSON] = ()) -> str:

@@ -21,7 +21,6 @@ from ._queues import Queues
 from ._runtime import Cancelled, Task, clock, is_ready, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import ThreadRuntime, look_up, run_blocking
-from ._transactions import Transactions
 
 _BUFFER_BYTES_MAX = 1 << 20
 _CONNECT_STEPS = 5
@@ -29,7 +28,7 @@ _CONNECT_STEPS = 5
 _CLOSED_POLL_SECONDS = 1.0
 
 
-class Core(Groups, Queues, Names, Feeds, Following, Transactions):
+class Core(Groups, Queues, Names, Feeds, Following):
     """All operations, on any runtime."""
 
     async def close(self) -> None:

@@ -16,8 +16,8 @@ from ._holds import Hold
 from ._keys import Condition, Delete, Event, KeyValue, Listing, Put, Reader
 from ._locks import HeldLock
 from ._partitions import Partition
-from ._routing import PartitionTable
 from ._queues import QueueItem, UnfitProcess
+from ._routing import PartitionTable
 from ._settings import Configuration, Settings
 from ._stop import Stop
 from ._threads import ThreadRuntime, run_blocking
@@ -61,7 +61,12 @@ class _Consumed(Items[Message]):
     def commit(self, *writes: Put | Delete, when: Sequence[Condition] = ()) -> None:
         run_blocking(self._consumer.commit(*writes, when=when))
 
+    def transact(self, function: Callable[[Transaction], _Result], *, attempts: int = 50) -> _Result | None:
+        run = _for_core(function)
+        return run_blocking(self._consumer.transact(lambda core: run(Transaction(core)), attempts=attempts))
+
     next_batch.__doc__, commit.__doc__ = Consumer.next_batch.__doc__, Consumer.commit.__doc__
+    transact.__doc__ = Consumer.transact.__doc__
 
 
 class Messages(_Consumed):
@@ -79,11 +84,6 @@ class PartitionMessages(_Consumed):
         super().__init__(consumer)
         #: Has the number and the fencing token.
         self.partition = consumer.partition
-
-    def __next__(self) -> Message:
-        if (message := self.next()) is None:
-            raise StopIteration
-        return message
 
 
 def _method(
@@ -106,14 +106,16 @@ def _is_unfinished(function: Callable[..., object], result: object) -> bool:
     return inspect.iscoroutine(result) or inspect.isasyncgen(result) or (yields and isinstance(result, lazy))
 
 
-def _for_core(function: Callable[[_Inner], _Result]) -> Callable[[_Inner], Awaitable[_Result]]:
+def _for_core(
+    function: Callable[[_Inner], _Result], unfit: type[TypeError] = TypeError
+) -> Callable[[_Inner], Awaitable[_Result]]:
     """A function of the application, as a coroutine that blocks."""
     if inspect.iscoroutinefunction(function):
         raise TypeError(f"{function!r} is a coroutine function: use AsyncClient")
 
     async def call(argument: _Inner) -> _Result:
         if _is_unfinished(function, result := function(argument)):
-            raise TypeError(f"{function!r} has returned a coroutine or a generator, which nothing would run")
+            raise unfit(f"{function!r} has returned a coroutine or a generator, which nothing would run")
         return result
 
     return call
@@ -252,8 +254,10 @@ class Client:
     claim_all = _method(Core.claim_all)
     confirm_claim = _method(Core.confirm_claim)
     rename_claim = _method(Core.rename_claim)
+    transfer_claim = _method(Core.transfer_claim)
     release_claim = _method(Core.release_claim)
     find_claim = _method(Core.find_claim)
+    list_claims = _method(Core.list_claims)
 
     enqueue = _method(Core.enqueue)
     queue_status = _method(Core.queue_status)
@@ -266,19 +270,13 @@ class Client:
         queue: str,
         process: Callable[[QueueItem], object],
         *,
-        stop: threading.Event | None = None,
+        stop: Stop | None = None,
         attempts: int = 5,
         retry_delay: float | None = None,
         ttl: float = 10,
         own_ids: bool = False,
     ) -> None:
-        if inspect.iscoroutinefunction(process):
-            raise TypeError("process is a coroutine function: use AsyncClient")
-
-        async def run(item: QueueItem) -> None:
-            if _is_unfinished(process, process(item)):
-                raise UnfitProcess("process has returned a coroutine or a generator, which nothing would run")
-
+        run = _for_core(process, UnfitProcess)
         run_blocking(
             self._core.work(queue, run, stop=stop, attempts=attempts, retry_delay=retry_delay, ttl=ttl, own_ids=own_ids)
         )
@@ -287,6 +285,7 @@ class Client:
 
     create_topic = _method(Core.create_topic)
     publish = _method(Core.publish)
+    topic_status = _method(Core.topic_status)
     subscribe = _block(Core.subscribe, Items)
     consume = _block(Core.consume, Messages)
 
@@ -299,22 +298,16 @@ class Client:
         *,
         key: KeyOfMessage | None = None,
         partitions: int = 8,
-        stop: threading.Event | None = None,
+        stop: Stop | None = None,
         ttl: float = 10,
         metadata: Bytes = b"",
         weight: int = 1,
         zone: str = "",
     ) -> None:
-        if inspect.iscoroutinefunction(work):
-            raise TypeError("work is a coroutine function: use AsyncClient")
-
-        async def run(consumer: PartitionConsumer) -> None:
-            if _is_unfinished(work, work(PartitionMessages(consumer))):
-                raise TypeError("work has returned a coroutine or a generator, which nothing would run")
-
+        run = _for_core(work)
         joined = self._core.consume_group(
-            topic, group, name, run, key=key, partitions=partitions, stop=stop, ttl=ttl, metadata=metadata,
-            weight=weight, zone=zone,
+            topic, group, name, lambda core: run(PartitionMessages(core)), key=key, partitions=partitions, stop=stop,
+            ttl=ttl, metadata=metadata, weight=weight, zone=zone,
         )
         run_blocking(joined)
 
@@ -336,13 +329,7 @@ class Client:
         weight: int = 1,
         zone: str = "",
     ) -> None:
-        if inspect.iscoroutinefunction(work):
-            raise TypeError("work is a coroutine function: use AsyncClient")
-
-        async def run(partition: Partition) -> None:
-            if _is_unfinished(work, work(partition)):
-                raise TypeError("work has returned a coroutine or a generator, which nothing would run")
-
+        run = _for_core(work)
         run_blocking(self._core.join(group, name, run, stop=stop, ttl=ttl, metadata=metadata, weight=weight, zone=zone))
 
     join.__doc__ = Core.join.__doc__
