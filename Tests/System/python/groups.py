@@ -2,13 +2,15 @@
 
 import asyncio
 import contextlib
+import os
+import socket
 import threading
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import holdfast_client as client
-from holdfast_client import AsyncClient, Client, Condition, Message, PartitionMessages, Put, Settings
+from holdfast_client import AsyncClient, Client, Condition, Enqueue, Message, PartitionMessages, Put, Settings
 
 from harness import Lab, Member, attempt, encode, expect, run, wait_until
 from harness.checks import DEADLINE_SECONDS
@@ -78,6 +80,64 @@ def test_commit_with_writes(lab: Lab) -> None:
         run(*command(member, "topic", "reset", "orders", "mailer", "--to", "oldest"))
         expect("a batch from before a reset", error_of(lambda: messages.commit(Put("done", "-"))), "WasReset")
         expect("neither is written", (holdfast.get("done").text, messages.next_batch(1)[0].text), ("abc", "a"))
+
+
+def test_commit_with_a_transaction(lab: Lab) -> None:
+    member, holdfast = start(lab)
+    holdfast.publish("orders", *"abcde")
+    changes = [lambda: holdfast.put("seen/other", ""), lambda: holdfast.put("count", "10")]
+
+    def count(transaction: client.Transaction) -> int:
+        found, seen = transaction.get("count"), transaction.get_prefix("seen/")
+        if changes:
+            changes.pop()()
+        transaction.put("count", str(total := int(found.text if found else 0) + len(seen)))
+        transaction.enqueue("mail", str(total))
+        return total
+
+    def state() -> tuple[str, int, int]:
+        status = holdfast.topic_status("orders")
+        return holdfast.get("count").text, holdfast.queue_status("mail").waiting, status.next - status.positions["sum"]
+
+    with holdfast.consume("orders", "sum", ttl=TTL) as messages:
+        expect("it does not run without messages", (messages.transact(count), len(changes)), (None, 2))
+        next(messages)
+        expect("it runs again after each conflict", (messages.transact(count), state()), (11, ("11", 1, 4)))
+        expect("and once for a message", (messages.transact(count), state()), (None, ("11", 1, 4)))
+        next(messages)
+        expect("it cannot publish", error_of(lambda: messages.transact(lambda one: one.publish("orders", ""))),
+               "InvalidRequest")
+        changes.append(lambda: holdfast.put("count", "20"))
+        expect("its attempts end", error_of(lambda: messages.transact(count, attempts=1)), "Conflict")
+        expect("an error commits nothing", state(), ("20", 1, 4))
+        messages.transact(lambda transaction: transaction.get("count"))
+        expect("one that only reads commits too", state(), ("20", 1, 3))
+        next(messages)
+        messages.commit(Enqueue("mail", "c"))
+        expect("a commit adds an item", state(), ("20", 2, 2))
+        next(messages)
+        run(*command(member, "topic", "reset", "orders", "sum", "--to", "oldest"))
+        expect("a reset rejects it", (error_of(lambda: messages.transact(count)), state()), ("WasReset", ("20", 2, 5)))
+
+    async def share() -> None:
+        stop, done = asyncio.Event(), list[int]()
+        async with AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)) as other:
+
+            async def add(transaction: client.AsyncTransaction) -> None:
+                found = await transaction.get("all")
+                transaction.put("all", str(int(found.text if found else 0) + 1))
+
+            async def work(messages: client.PartitionConsumer) -> None:
+                async for message in messages:
+                    await messages.transact(add)
+                    done.append(message.offset)
+                    if len(done) == 5:
+                        stop.set()
+
+            await other.consume_group("orders", "billing", "tasks", work, partitions=4, stop=stop, ttl=TTL)
+
+    asyncio.run(share())
+    expect("the partitions of a group share a key", holdfast.get("all").text, "5")
 
 
 def test_checkpoint_at_a_handover(lab: Lab) -> None:
@@ -181,4 +241,7 @@ def test_group_with_a_swift_process(lab: Lab) -> None:
         expect("they share the messages", sorted([*seen, *done.read_text()]), list("abcdefgh"))
         table = holdfast.partition_table("billing")
         expect("the addresses", {one.metadata for one in table.members}, {b"swift:80", b"python:80"})
+        found = member.call("/holdfast/v1/partitions/table", group="billing")["members"]
+        processes = {one["name"]: one["process"] for one in found}
+        expect("a member names its process", processes["python"], f"{socket.gethostname()} pid {os.getpid()}")
         expect("offsets have no route", table.routes_keys, False)

@@ -104,6 +104,29 @@ def test_attempts_and_failed_items(lab: Lab) -> None:
             holdfast.work("q.taken", broken, ttl=TTL)
 
 
+def test_items_with_a_request_id(lab: Lab) -> None:
+    member = lab.member(LONG_LEASES).start()
+
+    def order() -> object:
+        with connect(member) as holdfast:
+            return [
+                holdfast.enqueue("q", "one", request_id="mail 1, é"),
+                holdfast.transaction([], [Enqueue("q", "two"), Put("k", ""), Enqueue("q", "three")], request_id="2"),
+                holdfast.claim_all([("users", "ann")], "7", writes=[Enqueue("q", "four")], request_id="4"),
+            ]
+
+    with connect(member) as holdfast:
+        holdfast.create_namespace("users")
+        first = order()
+        expect("a repetition has the first results", order(), first)
+        attempt(*command(member, "queue", "put", "q", "one", "--request-id", "mail 1, é"))
+        items = {found.key.decode(): found.text for found in holdfast.get_prefix("q/")}
+        expect("each item once, also with the command", sorted(items.values()), ["four", "one", "three", "two"])
+        expect("its ID", items[f"q/{first[0]}"], "one")
+        with raises("other contents", InvalidRequest):
+            holdfast.enqueue("q", "other", request_id="mail 1, é")
+
+
 def test_pages_and_large_items(lab: Lab) -> None:
     member = lab.member(LONG_LEASES).start()
     with connect(member) as holdfast:

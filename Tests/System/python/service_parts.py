@@ -12,6 +12,7 @@ from client import TTL, command, connect, members, raises, wait_for_waiter
 from holdfast_client import (
     AsyncClient,
     Conflict,
+    Enqueue,
     Event,
     InvalidRequest,
     LockLost,
@@ -199,6 +200,18 @@ def test_stop_of_standbys(lab):
         expect("a loop ends at the stop", [(message.text, stop.set()) for message in messages], [("one", None)])
     with holdfast.consume("t", "c", ttl=TTL) as messages:
         expect("it has committed", next(messages).text, "two")
+        messages.commit()
+
+    def wait_for_messages(read, stop):
+        with other.consume("t", "c", stop=stop, ttl=TTL) as messages:
+            holds.set()
+            return read(messages)
+
+    for read, end in [(lambda messages: messages.next_batch(), []), (lambda messages: messages.next(), None)]:
+        holds = threading.Event()
+        with running(wait_for_messages, read) as result:
+            wait_until("it consumes", holds.is_set)
+        expect("a wait for messages ends at the stop", result.result(), end)
 
 
 def test_router_and_checkpoints(lab):
@@ -253,7 +266,7 @@ def test_feed(lab):
 
     def apply(events):
         return [Put(b"seen/%d/" % event.revision + event.key, "") for event in events for _ in "twice"] + [
-            Put(b"also/" + event.key, "") for event in events
+            Enqueue("changed", event.key) for event in events
         ]
 
     def follow():
@@ -279,6 +292,7 @@ def test_feed(lab):
     seen = [f"seen/{first}/d/1", *(f"seen/{last}/d/{number}" for number in range(2, 9))]
     found = {found.key.decode() for found in holdfast.get_prefix("seen/")}
     expect("it continues the command's position, and divides a large revision", (steps, found), ([], set(seen)))
+    expect("each change adds one item", holdfast.queue_status("changed").waiting, 8)
     expect("the command continues its position", follow_with_command(holdfast.put("d/9", "")), {"step changes 1"})
     with raises("a feed has one range", Conflict):
         holdfast.follow_feed("f", "other/", rebuild=rebuild, apply=apply)

@@ -119,6 +119,19 @@ def test_permissions(lab: Lab) -> None:
             holdfast.put("other", "", ttl=600)
 
 
+def test_transfer_and_list(lab: Lab) -> None:
+    with connect(lab.member().start()) as holdfast:
+        holdfast.create_namespace("users")
+        names = [f"user{number:04}" for number in range(33 * 32)]
+        for first in range(0, len(names), 32):
+            holdfast.claim_all([("users", name) for name in names[first : first + 32]], "7")
+        expect("a list of several pages", [claim.name for claim in holdfast.list_claims("users")], names)
+        moved = holdfast.transfer_claim("users", "user0007", "7", "8")
+        expect("a transfer", (moved.owner, holdfast.list_claims("users", prefix="user0007")), ("8", [moved]))
+        with raises("only the owner transfers", Conflict):
+            holdfast.transfer_claim("users", "user0007", "7", "9")
+
+
 def test_sign_up(lab: Lab) -> None:
     member = lab.member().start()
 
