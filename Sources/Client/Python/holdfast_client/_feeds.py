@@ -15,7 +15,7 @@ from ._holds import PASSING, RESTARTING
 from ._keys import Condition, Delete, Event, KeyValue, Listing, Put, _count, key_values
 from ._locks import HeldLock
 from ._runtime import Backoff
-from ._stop import Stop, check_of_stop, is_stopped
+from ._stop import READER_POLL_SECONDS, Stop, check_of_stop, is_stopped
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, HoldfastError, InvalidRequest, LimitReached
 
@@ -213,7 +213,7 @@ class _Follower:
 
     async def _take(self, watch: Changes) -> list[Event] | None:
         """The events that have arrived, so that a backlog needs few commits. None without a response."""
-        changes = more = await watch.take(self._client._until(SILENCE_SECONDS))
+        changes = more = await watch.take(self._client._until(READER_POLL_SECONDS))
         while changes and more and len(changes) < _EVENTS_MAX:
             changes += (more := await watch.take(self._runtime.now())) or []
         return None if changes is None else [change.event for change in changes]

@@ -8,6 +8,8 @@ from .errors import Stopped
 
 #: How often a wait without a request looks at its `stop`. A request looks once a second.
 POLL_SECONDS = 0.1
+#: The same for a consumer or a feed that waits for its stream.
+READER_POLL_SECONDS = 0.2
 
 
 class Stop(Protocol):

@@ -15,7 +15,7 @@ from ._holds import PASSING, Hold
 from ._keys import Condition, Delete, Put, Reader
 from ._locks import HeldLock, Locks
 from ._runtime import Backoff
-from ._stop import Stop, is_stopped
+from ._stop import READER_POLL_SECONDS, Stop, is_stopped
 from ._transactions import AsyncTransaction, Transactions
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, LockLost, Outcome
@@ -25,8 +25,6 @@ _TOPICS = "/holdfast/v1/topics"
 _PARTITIONS_MAX = 1024
 # How often a consumer without messages looks for a reset.
 _RESET_SECONDS = 2.0
-# How often one that waits for messages looks whether it has to stop.
-_STOP_SECONDS = 0.2
 # CommitRequest.Change. Members that do not know the number reject it.
 _BATCH = 3
 # A restore repeats no offset, so the readers of a topic go on after one.
@@ -173,7 +171,7 @@ class Consuming(_Subscription):
         while await self._commit(until) and not is_stopped(self._stop):
             try:
                 seconds = min(until, self._look_at) - self._runtime.now()
-                message = await super().next(min(seconds, _STOP_SECONDS) if self._stop else seconds)
+                message = await super().next(min(seconds, READER_POLL_SECONDS) if self._stop else seconds)
             except HistoryGone as error:
                 if await self._follow_reset_after(error, until):
                     continue
@@ -207,7 +205,7 @@ class Consuming(_Subscription):
             if now() >= self._look_at:
                 await self._look_for_reset()
             try:
-                if message := await super().next(min(until - now(), _STOP_SECONDS)):
+                if message := await super().next(min(until - now(), READER_POLL_SECONDS)):
                     self._ready.appendleft(message)
             except HistoryGone as error:
                 await self._follow_reset_after(error, until)
