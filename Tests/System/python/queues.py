@@ -21,8 +21,9 @@ from holdfast_client import (
     QueueStatus,
     Settings,
 )
+from holdfast_client._threads import run_blocking
 
-from harness import Lab, Member, attempt, expect, programs, run, wait_until
+from harness import Lab, Member, attempt, encode, expect, programs, run, wait_until
 from harness.checks import DEADLINE_SECONDS
 
 EMPTY = QueueStatus(0, 0, 0)
@@ -245,6 +246,21 @@ def test_restart_with_a_role(lab: Lab) -> None:
         expect("a restart repeats no work", seen, ["first/1", "second/1"])
         with raises("another queue", PermissionDenied):
             holdfast.work("q/urgent", process, ttl=TTL)
+
+
+def test_forged_marks_reveal_no_keys(lab: Lab) -> None:
+    member, old = lab.member(LONG_LEASES).start(), "t0" + "a" * 31
+    for words in ["put q/password secret", f"put q/{old} secret", "user add root:secret", "user add app:secret",
+                  "role add app", "user grant-role app app", "role grant-permission app readwrite --queue q",
+                  "auth enable"]:
+        run(*command(member, *words.split()))
+    with connect(member, user="app", password="secret") as holdfast, holdfast.session(ttl=TTL) as session:
+        holdfast.put(f"q.attempts/failed/{old}", "error")
+        expect("a forged failure", list(holdfast.failed_items("q")), [])
+        holdfast.put("q.taken/password", "m" * 32, session=session)
+        take = {"queue": encode("q"), "lease": session.lease, "mark": encode("m" * 32)}
+        response = run_blocking(holdfast._core._write("/holdfast/v1/queues/take", take))
+        expect("a forged mark", response.get("value"), None)
 
 
 def test_command_on_etcd(lab: Lab) -> None:

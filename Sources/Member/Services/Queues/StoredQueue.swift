@@ -53,6 +53,9 @@ struct StoredQueue {
         scope == .newIDs ? ItemIDs(start: QueueLayout.newRange.start, end: QueueLayout.newRange.end) : ItemIDs()
     }
 
+    /// A user can write marks with any ID. So check each ID that comes from a mark before the value of its item is returned.
+    private func isReadable(_ id: [UInt8]) -> Bool { readableIDs.contains(id) && !id.contains(UInt8(ascii: "/")) }
+
     private var itemIDs: ItemIDs {
         scope == .chosenIDs
             ? ItemIDs(start: QueueLayout.wholeRange.start, end: QueueLayout.wholeRange.end) : readableIDs
@@ -142,7 +145,8 @@ struct StoredQueue {
     /// The item that a lease has taken with this mark.
     func id(markedWith mark: [UInt8], by lease: LeaseID, _ leases: LeaseTable) -> [UInt8]? {
         let marks = leases.attached.keys(of: lease, in: .prefix(key(.taken)))
-        return marks.first { view.get($0)?.value == mark }.map { Array($0.dropFirst(key(.taken).count)) }
+        return marks.filter { view.get($0)?.value == mark }.map { Array($0.dropFirst(key(.taken).count)) }
+            .first(where: isReadable)
     }
 
     // MARK: Pages
@@ -186,7 +190,8 @@ struct StoredQueue {
             }
             let moved = view.get(key(.failed, id))
             let reason = view.get(key(moved == nil ? .failedInPlace : .attempts, id))
-            guard let item = moved ?? view.get(key(.items, id)), let record = moved ?? reason else { continue }
+            guard let item = moved ?? (isReadable(id) ? view.get(key(.items, id)) : nil), let record = moved ?? reason
+            else { continue }
             var failure = ListedFailure()
             (failure.id, failure.value, failure.reason) = (id, item.value, reason?.value ?? [])
             failure.revision = record.modified.number
