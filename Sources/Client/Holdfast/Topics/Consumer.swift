@@ -19,6 +19,8 @@ public final class Consumer: Sendable {
         /// From the first own message that is not committed to the end of what was read.
         var uncommitted: Range<Int64>?
         var hasPosition: Bool
+        /// A commit with a transaction has begun, and has not succeeded.
+        var owesResult = false
     }
 
     /// Nil without a group.
@@ -45,6 +47,13 @@ public final class Consumer: Sendable {
     /// - Returns: nil when the work has to stop. It can still commit until its grace has passed.
     public func next(atMost count: Int = 100) async throws -> [Message]? {
         guard count > 0 else { throw HoldfastError(.invalidArgument, .notApplied, "a batch has at least one message") }
+        // A later commit covers all that was returned, and so would pass these messages without their result.
+        if let batch = state.withLock({ $0.owesResult ? $0.uncommitted : nil }) {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied,
+                "the commit of consumer \(share.consumer) from offset \(batch.lowerBound) has failed: repeat it before you read on, or call commit() without a transaction to skip those messages"
+            )
+        }
         while let batch = try await read(atMost: count) {
             if !state.withLock({ $0.hasPosition }) { try await commits.commit(batch[0].offset) }
             let (own, end) = (batch.filter(share.isOwn), batch[batch.count - 1].offset + 1)
@@ -83,7 +92,7 @@ public final class Consumer: Sendable {
     public func commit() async throws {
         guard let batch = state.withLock({ $0.uncommitted }) else { return }
         try await commits.commit(batch.upperBound)
-        state.withLock { $0.uncommitted = nil }
+        state.withLock { ($0.uncommitted, $0.owesResult) = (nil, false) }
     }
 
     /// Commits them in one step with the writes of a transaction, which so take effect exactly once for each message.
@@ -92,17 +101,19 @@ public final class Consumer: Sendable {
     /// `--max-txn-ops` limits its reads too. Without messages to commit it does not run. This needs feature level 7.
     ///
     /// - Throws: errors after which the work should end. After a loss or an outage it then begins again, at the stored position.
+    ///   ``next(atMost:)`` fails until a commit has succeeded.
     public func commit(
         isolation: isolated (any Actor)? = #isolation, _ body: (TransactionScope) async throws -> Void
     ) async throws {
         guard let batch = state.withLock({ $0.uncommitted }) else { return }
+        state.withLock { $0.owesResult = true }
         // With this cursor the commit fails if the cluster has lost the messages, or what the transaction has read.
         let client = share.topic.client.reading(reader.stream.cursor.copy())
         try await client.transaction(
             sentBy: { [commits] writes, client throws(HoldfastError) in
                 try await commits.commit(batch, with: writes, through: client)
             }, body)
-        state.withLock { $0.uncommitted = nil }
+        state.withLock { ($0.uncommitted, $0.owesResult) = (nil, false) }
     }
 }
 

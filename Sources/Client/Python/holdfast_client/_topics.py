@@ -18,7 +18,7 @@ from ._runtime import Backoff
 from ._stop import READER_POLL_SECONDS, Stop, is_stopped
 from ._transactions import AsyncTransaction, Transactions
 from ._wire import JSON, Bytes
-from .errors import Conflict, HistoryGone, LockLost, Outcome
+from .errors import Conflict, HistoryGone, InvalidRequest, LockLost, Outcome
 
 _Result = TypeVar("_Result")
 _TOPICS = "/holdfast/v1/topics"
@@ -91,6 +91,8 @@ class Consuming(_Subscription):
         #: The first message that was delivered and not committed, and whether the program commits it itself.
         self._first: int | None = None
         self._awaits_result = False
+        #: A commit with a result has begun, and has not succeeded.
+        self._owes_result = False
         #: The messages, bytes and seconds of other partitions after which it commits, and the same so far.
         self._backlog: tuple[float, float, float] = (1, math.inf, 0)
         self._skipped, self._skipped_bytes, self._skipped_since = 0, 0, math.inf
@@ -143,8 +145,16 @@ class Consuming(_Subscription):
         return is_reset
 
     def _clear_uncommitted(self) -> None:
-        self._first, self._awaits_result = None, False
+        self._first, self._awaits_result, self._owes_result = None, False, False
         self._skipped, self._skipped_bytes, self._skipped_since = 0, 0, math.inf
+
+    def _require_result(self) -> None:
+        """A later commit covers all that was delivered, and so would pass these messages without their result."""
+        if self._owes_result:
+            raise InvalidRequest(
+                f"the commit of consumer {self._name} from offset {self._first} has failed: "
+                "repeat it before you read on, or call commit() without writes to skip those messages"
+            )
 
     async def _follow_reset_after(self, error: HistoryGone, until: float) -> bool:
         """Raises the error unless a reset has moved the position. Returns False if the time is over."""
@@ -165,6 +175,7 @@ class Consuming(_Subscription):
 
     async def next(self, timeout: float | None = None) -> Message | None:
         """Commits the messages before. None after `timeout` seconds, or once the work has to return."""
+        self._require_result()
         until = self._client._until(timeout)
         # A commit notices a reset. A call that has nothing to commit must look for one before it delivers.
         has_looked = self._committed < self._delivered
@@ -200,6 +211,7 @@ class Consuming(_Subscription):
         """
         if limit < 1:
             raise ValueError("a batch has at least one message")
+        self._require_result()
         until, now = self._client._until(timeout), self._runtime.now
         while not is_stopped(self._stop):
             if now() >= self._look_at:
@@ -253,7 +265,7 @@ class Consuming(_Subscription):
         if not writes and not when:
             await self._commit(math.inf)
         elif self._first is not None:
-            self._awaits_result = True
+            self._awaits_result = self._owes_result = True
             # The cluster must have the messages, and what the conditions have read.
             read = Condition({"key": _wire.encode(f"\0holdfast/topic/{self._topic}\0s")}, self._stream.cursor)
             cursor = await self._client._cursor_of([read, *when])
@@ -272,7 +284,7 @@ class Consuming(_Subscription):
         """
         if self._first is None:
             return None
-        self._awaits_result = True
+        self._awaits_result = self._owes_result = True
         return await self._client._transact(function, attempts, self._commit_batch, self._stream.cursor)
 
     async def _commit_batch(self, writes: Sequence[Put | Delete], compare: Sequence[JSON], cursor: Cursor) -> bool:
