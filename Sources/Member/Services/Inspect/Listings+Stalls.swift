@@ -129,14 +129,14 @@ extension Listings {
         if status.next.isAfterGap {
             return (text + "Its next message was deleted, so \(process) cannot continue.", [resume])
         }
+        // In a batch, or behind the messages of other partitions, a later message may be the one that fails.
         let offset = status.next.offset
-        var remedies = [
-            Remedy("To skip offset \(offset)", NameText.resetting(consumer, of: topic, ["--to", "\(offset + 1)"]))
-        ]
+        let skip = NameText.resetting(consumer, of: topic, ["--to", "\(offset + 1)"])
+        var remedies = [Remedy("If its log shows that offset \(offset) fails, to skip it", skip)]
         if stall.starts > 0 {
             text += "It was started at least \(stall.starts) times at offset \(offset), last by \(process)."
         } else {
-            text += "At offset \(offset), \(process) fails or hangs."
+            text += "At offset \(offset) or later, \(process) fails or hangs."
             if let holder, status.holder != nil {
                 remedies.append(Remedy("To stop a process that hangs", NameText.breaking(holder.lease)))
             }
