@@ -84,6 +84,13 @@ def test_commit_with_writes(lab: Lab) -> None:
         expect("neither is written", (holdfast.get("done").text, messages.next_batch(1)[0].text), ("abc", "a"))
 
 
+def test_group_with_boundaries(lab: Lab) -> None:
+    member, holdfast = start(lab)
+    run(*command(member, "partition", "configure", "billing", "--partitions", "2", "--boundaries", "m"))
+    error = error_of(lambda: holdfast.consume_group("orders", "billing", "a", print, key=key_of, partitions=2, ttl=TTL))
+    expect("its positions would fit a later group without them", error, "Conflict")
+
+
 def test_commit_with_a_transaction(lab: Lab) -> None:
     member, holdfast = start(lab)
     holdfast.publish("orders", *"abcde")

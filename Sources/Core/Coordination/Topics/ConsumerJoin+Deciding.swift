@@ -41,6 +41,11 @@ extension ConsumerJoin {
                 "group \(text) has divided topic \(topic.text) in another way, as its position \(String(decoding: other, as: UTF8.self)) shows: use the same partitions and key, or another name"
             )
         }
+        // Positions outlive their group, and their names do not show the boundaries.
+        guard key.isEmpty || found.hasOldHash || state.settings.boundaries.isEmpty else {
+            throw RegistryError(
+                .exists, "group \(text) has boundaries, and consumers divide their keys by a hash: use another name")
+        }
         #if Mutations
             if found.hasOldHash, hasMutation(.existingGroupGetsNewHash) { found.hasOldHash = false }
         #endif
