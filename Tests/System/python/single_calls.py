@@ -158,3 +158,15 @@ def test_sign_up(lab: Lab) -> None:
             expect("one account", [found.key for found in await holdfast.get_prefix("accounts/")], [b"accounts/7"])
 
     asyncio.run(main())
+
+
+def test_ttl_outlasts_a_restore(lab: Lab) -> None:
+    old = lab.cluster(size=1).start()
+    with connect(old[0]) as holdfast, holdfast.session(ttl=600) as session:
+        holdfast.put("invite", "4711", ttl=86_400)
+        holdfast.put("present", "yes", session=session)
+        backup = old.save_backup()
+    new = lab.cluster(size=1).restore(backup).start()
+    with connect(new[0]) as holdfast:
+        expect("only the key of a session has ended", [found.key for found in holdfast.get_prefix("")], [b"invite"])
+        expect("the other still expires", len(new[0].call("lease/leases")["leases"]), 1)

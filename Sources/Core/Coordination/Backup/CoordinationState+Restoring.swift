@@ -17,7 +17,8 @@ extension CoordinationState {
     /// - The revision is higher by at least `raise`. The first leader raises it further with its ``TimeOfDay``, so the state has this
     ///   release's feature level. Nothing before that revision can be read or watched.
     /// - Tokens have ended.
-    /// - Unless `keepingLeases`, all leases have ended. The keys that were attached to them are deleted, and their lock delays, quarantines and a ``Recovery`` begin.
+    /// - Unless `keepingLeases`, the leases of clients have ended. The keys that were attached to them are deleted, and their lock delays, quarantines and a ``Recovery`` begin.
+    /// - A key with a TTL has no client that was lost, and keeps the time that it had left.
     ///
     /// See ``restoredAtSameRevision(from:)`` for everything else.
     public func restored(
@@ -52,18 +53,17 @@ extension CoordinationState {
         hash.add(digest.bytes)
         hash.add(UInt64(bitPattern: (first ?? revision).number))
         var new = NewHistory(keys: view, raisedTo: first)
-        if keepingLeases {
-            if leases.count > 0 { hash.add(UInt64(leases.count)) }
-            var table = LeaseTable(grants: leases.grants)
-            for (id, lease) in leases.byDeadline {
-                var kept = lease
+        if keepingLeases, leases.count > 0 { hash.add(UInt64(leases.count)) }
+        if !keepingLeases { new.recoveryMilliseconds = history.longestHoldMilliseconds }
+        var table = LeaseTable(grants: leases.grants)
+        for (id, lease) in leases.byDeadline where keepingLeases || lease.endsWithKeys {
+            var kept = lease
+            if !lease.endsWithKeys {
                 (kept.deadline, kept.isDeferred) = (Lease.deadline(lease.timeToLive, from: time), false)
-                table.insert(id, kept)
             }
-            new.leases = table
-        } else {
-            new.recoveryMilliseconds = history.longestHoldMilliseconds
+            table.insert(id, kept)
         }
+        new.leases = table
         var restored = self
         // The old cluster may have ended them since.
         if first != nil { restored.auth.tokens.removeAll() }

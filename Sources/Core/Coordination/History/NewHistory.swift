@@ -10,7 +10,7 @@ struct NewHistory {
     /// Nil if the revisions go on as they are, which is safe only if no other history has used the next ones.
     /// Otherwise a provisional first revision, which the time of day raises further.
     var raisedTo: Revision?
-    /// Nil if all leases end, as they do by expiry. That needs `raisedTo`.
+    /// The leases that go on; nil for none. With `raisedTo` the others end, as they do by expiry.
     var leases: LeaseTable?
     /// Those of the cluster that the keys are from, if it is another one.
     var rules: AccessRules?
@@ -29,7 +29,8 @@ extension CoordinationState {
             keys = postponing(keys, endsAfter: theirs, by: ours - theirs)
         }
         if let revision = new.raisedTo {
-            let leased = new.leases == nil ? keys.leasedKeys() : LeasedKeys()
+            var leased = keys.leasedKeys()
+            for id in leased.leases where new.leases?[id] != nil { leased.remove(id) }
             var recovery: [PutOperation] = []
             if let recorded = new.recoveryMilliseconds {
                 let wait = max(recorded, longestHold(of: leased, in: keys))
