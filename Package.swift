@@ -202,6 +202,8 @@ let client = inFolder(
         module("HoldfastFoundation", ["Holdfast"]),
     ])
 
+let examples = inFolder("Sources/Examples", [program("AccountService", ["Holdfast"]).unoptimised])
+
 let commands = inFolder(
     "Sources/Commands",
     [
@@ -525,8 +527,8 @@ let package = Package(
     dependencies: [],
     targets: Array(
         [
-            base, linux, protocols, api, core, member, client, commands, simulation, tools, support, baseTests,
-            linuxTests, protocolsTests, apiTests, coreTests, memberTests, clientTests, commandsTests, simulationTests,
-            tidyTests,
+            base, linux, protocols, api, core, member, client, examples, commands, simulation, tools, support,
+            baseTests, linuxTests, protocolsTests, apiTests, coreTests, memberTests, clientTests, commandsTests,
+            simulationTests, tidyTests,
         ].joined())
 )

@@ -12,6 +12,7 @@ from harness.tools import VENV, install
 
 SYSTEM = Path("Tests/System")
 CLIENT = Path("Sources/Client/Python")
+EXAMPLE = Path("Sources/Examples/account_service.py")
 LINTERS = VENV / "bin"
 SETTINGS = str(SYSTEM / "pyproject.toml")
 SWIFT = ["Package.swift", "Sources", "Tests", "cluster", "chaos"]
@@ -49,9 +50,9 @@ def main() -> int:
         not gone,
         passes("ruff", LINTERS / "ruff", "check", "--quiet", "--no-cache", "--config", SETTINGS, *python),
         passes("mypy", LINTERS / "mypy", "--config-file", SETTINGS, "--cache-dir", ".build/mypy",
-               *(file for file in python if not is_test(file) and not file.is_relative_to(CLIENT))),
+               *(file for file in python if not is_test(file) and not file.is_relative_to(CLIENT) and file != EXAMPLE)),
         passes("mypy, for the oldest Python of the client", LINTERS / "mypy", "--strict", "--python-version", "3.10",
-               "--cache-dir", ".build/mypy", CLIENT / "holdfast_client"),
+               "--cache-dir", ".build/mypy", CLIENT / "holdfast_client", EXAMPLE),
         passes("shellcheck", LINTERS / "shellcheck", "--external-sources", *filter(is_shell, files)),
     ]
     # `go vet` takes whole packages.

@@ -38,7 +38,8 @@ PAGES = ["README.md", *sorted(f"Sources/Manual/{page.name}" for page in ROOT.glo
 PARTS = [
     # The gate has no part that needs `chaos`, and builds `simulate` later, beside the tests.
     # It often has work for one processor only, and the debug build gets the other.
-    Part("release-build", script("harness/build"), ON_DEMAND, minutes=60, short=["holdfast", "cluster"]),
+    Part("release-build", script("harness/build"), ON_DEMAND, minutes=60,
+         short=["holdfast", "cluster", "AccountService"]),
     Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=180),
     Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60, after=RELEASE),
     # It starts early, because it is the longest of those that get only the processor time that the other parts leave.
@@ -62,7 +63,8 @@ PARTS = [
          short=["snapshot_files_3_5", "corrupt_alarm", "migrate_interrupted_3_5"]),
 
     Part("chaos", tests("faults/chaos.py"), after=RELEASE),
-    Part("chaos-programs", tests("faults/chaos_programs.py"), after=RELEASE, needs=["python", *ETCD]),
+    Part("chaos-programs", tests("faults/chaos_programs.py"), after=RELEASE, needs=["python", "postgresql", *ETCD],
+         minutes=30),
     Part("disks", tests("faults/disks.py"), GATE, after=RELEASE, short=["one_copy", "leader_set_back"]),
     Part("damage", tests("faults/damage.py"), GATE, after=RELEASE, short=["scrub"]),
     Part("sick-members", tests("faults/sick_members.py"), load=ALONE, after=RELEASE, minutes=30,
@@ -82,6 +84,7 @@ PARTS = [
     Part("fuzz", script("faults/fuzz"), load=COMPUTES, minutes=60),
 
     Part("applications", tests("applications/applications.py"), GATE, after=RELEASE),
+    Part("example", tests("applications/example.py"), GATE, after=RELEASE, needs=["python", "postgresql"]),
     Part("programs", tests("applications/programs.py"), GATE, after=RELEASE),
     Part("life-cycle", tests("applications/life_cycle.py"), GATE, after=RELEASE, short=["deployment", "killed"]),
     Part("surroundings", tests("applications/surroundings.py"), GATE, after=RELEASE),

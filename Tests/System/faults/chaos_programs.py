@@ -4,11 +4,17 @@ import json
 import re
 import shlex
 import shutil
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from signal import SIGKILL
 
-from harness import ROOT, Lab, attempt, expect, programs, run, wait_until
+from applications import example_service
+
+from harness import ROOT, Lab, attempt, expect, free_port, programs, run, wait_until
 from harness.examples import example
+from harness.postgres import postgres
 
 CHAOS = programs.built("chaos")
 # It keeps working when its lease has expired.
@@ -52,6 +58,59 @@ def test_bug_of_the_manual_is_found(lab: Lab) -> None:
         return "failed check: " in output and "given out twice" in output
 
     expect("a number is given out twice", any(is_found() for _ in range(3)))
+
+
+def run_service(lab: Lab, flags: str, python: list[str]) -> tuple[int, str]:
+    """Two copies in Swift and two in Python. Their four clients are outside the faults."""
+    ports, responses, stop = [free_port() for _ in range(4)], lab.folder / "responses", threading.Event()
+    commands = {"swift": example_service.COMMANDS["swift"], "python": python}
+    cases = "".join(
+        f"{copy}) SERVICE_NAME={name}{copy} SERVICE_ADDRESS=127.0.0.1:{port} exec {shlex.join(commands[name])};; "
+        for copy, (port, name) in enumerate(zip(ports, [*commands] * 2, strict=True), 1)
+    )
+    with postgres(lab) as port, ThreadPoolExecutor() as pool:
+        database = [f"{name}={value}" for name, value in example_service.prepare_database(port).items()]
+        check = shlex.join(["env", *database, sys.executable, "-m", example_service.__name__, str(responses)])
+        clients = [
+            pool.submit(example_service.drive, example_service.requests(client), ports, responses, stop.is_set,
+                        seconds=0.5, pause=0.05)
+            for client in range(4)
+        ]
+        try:
+            result = chaos(f"--copies 4 {flags} --data run --check {shlex.quote(f'{check} >check.log 2>&1')}",
+                           "env", *database, "sh", "-c", f"case $CHAOS_COPY in {cases}esac")
+        finally:
+            stop.set()
+        for client in clients:
+            client.result()
+    print(checked := Path("check.log").read_text(), end="")
+    return result[0], checked + result[1]
+
+
+def test_example_service_passes(lab: Lab) -> None:
+    result = run_service(lab, "--nemesis kill,pause,partition --time 150", example_service.COMMANDS["python"])
+    expect("Swift and Python together pass", verdict(result), (0, "PASS"))
+
+
+def test_example_service_with_bugs_fails(lab: Lab) -> None:
+    """None of these bugs needs a fault at a certain moment."""
+    source = (example_service.EXAMPLES / "account_service.py").read_text()
+    claim = "self.holdfast.claim_all("
+    bugs = {
+        # A sign-up in two steps.
+        claim: f'self.holdfast.claim("emails", email, account); {claim}',
+        "for event in batch:": "for event in [*batch, batch[-1]]:",
+        # Each copy leads an election of its own, and writes without a fence.
+        'campaign, "scheduler"': "campaign, NAME",
+        'fence_transaction(database, "scheduler", leader)': "pass",
+    }
+    for correct, wrong in bugs.items():
+        expect(f"the example has `{correct}`", source.count(correct), 1)
+        source = source.replace(correct, wrong)
+    Path("buggy.py").write_text(source)
+    code, output = run_service(lab, "--nemesis kill --time 40", [sys.executable, "buggy.py"])
+    anomalies = ["leaked: ", "not counted once and in order: ", "write of an older scheduler: ", "failed check: "]
+    expect("the check finds each bug", (code, [text for text in anomalies if text in output]), (1, anomalies))
 
 
 def test_lock_command_passes(lab: Lab) -> None:

@@ -4,7 +4,7 @@ enum LayerCheck {
     private static let below: [String: [String]] = [
         "Base": [], "Linux": ["Base"], "Protocols": ["Base"], "API": ["Protocols"], "Core": ["Base"],
         "Member": ["Core", "API", "Linux"], "Client": ["API", "Linux"], "Commands": ["Member", "Client"],
-        "Simulation": ["Commands"],
+        "Simulation": ["Commands"], "Examples": ["Client"],
     ]
 
     private static func reach(of layer: String) -> Set<String> {
