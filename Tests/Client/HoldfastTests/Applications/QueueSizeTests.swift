@@ -1,9 +1,11 @@
 import Determinism
-import Holdfast
+import HoldfastAPI
 import HoldfastTestServer
 import SizeTestKit
 import Testing
 import TimeTestKit
+
+@testable import Holdfast
 
 /// Many workers, many taken items, and large items.
 @Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct QueueSizeTests {
@@ -29,12 +31,16 @@ import TimeTestKit
             }
             try await during(work) {
                 try await waitUntilIdle()
+                let start = try await client.time(for: TimeRequest()).milliseconds
                 let before = try await client.status().appliedIndex
                 for _ in 0..<20 {
                     try await client.queue("q").put("item")
                     try await waitUntilIdle()
                 }
-                #expect(try await client.status().appliedIndex - before <= 20 * 5)
+                let entries = try await client.status().appliedIndex - before
+                // While a lease exists, the leader also logs a tick each half second.
+                let ticks = try await (client.time(for: TimeRequest()).milliseconds - start) / 500
+                #expect(Int(entries) - Int(ticks) <= 20 * 5)
             }
         }
     }
