@@ -36,9 +36,22 @@ public struct Counter: Sendable {
             if error.code == .exists {
                 (error.code, error.message) = (.failedPrecondition, "\(key) is not a counter: its value is no number")
             }
-            guard error.lacksUpdates, error.outcome == .notApplied, id == nil else { throw error }
+            guard error.lacksUpdates, id == nil else { throw error }
+            if error.outcome == .unknown { try await requireNotApplied(error) }
         }
         return try await addByComparing(amount, within: limits)
+    }
+
+    /// An attempt whose response was lost may have reached a member at which the upgrade was finished.
+    private func requireNotApplied(_ rejection: HoldfastError) async throws(HoldfastError) {
+        var failure = HoldfastError(.unavailable, .unknown, "the response to an addition was lost during an upgrade")
+        do throws(HoldfastError) {
+            if let request = rejection.request, try await client.outcome(of: request) == .notApplied { return }
+        } catch {
+            failure = error
+        }
+        (failure.outcome, failure.request) = (.unknown, rejection.request)
+        throw failure
     }
 
     /// For etcd, and for a cluster below feature level 7.
