@@ -19,8 +19,12 @@ extension CommittedHistory {
     /// What is wrong with the first state of a history that goes on from a revision of this one.
     package func difference(ofSuccessor other: CommittedHistory, from revision: Int64) -> String? {
         guard revision >= keys.first else { return nil }
-        let keepsLeases = !other.leases(at: other.firstMoment).isEmpty
-        let expected = keys.everything(at: revision).filter { keepsLeases || $0.lease == .none }
+        let kept = other.leases(at: other.firstMoment)
+        let keepsLeases = kept.contains { other.lease($0, at: other.firstMoment)?.endsWithKeys == false }
+        // A copy that keeps one key with a TTL keeps all of them.
+        let expected = keys.everything(at: revision).filter {
+            keepsLeases || $0.lease == .none || (!kept.isEmpty && isOfKey($0.lease, at: revision))
+        }
         let first = other.keys.everything(at: other.keys.first)
         let (found, source) = (first.compactMap(Self.lasting), expected.compactMap(Self.lasting))
         let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
@@ -31,11 +35,15 @@ extension CommittedHistory {
             ?? (keepsLeases ? nil : missingRecovery(in: other, after: revision))
     }
 
+    private func isOfKey(_ id: LeaseID, at revision: Int64) -> Bool {
+        moments(at: revision).contains { lease(id, at: $0)?.endsWithKeys == true }
+    }
+
     /// L13: a history in which leases have ended waits for their holders.
     private func missingRecovery(in other: CommittedHistory, after revision: Int64) -> String? {
         let start = other.moments[other.firstMoment]
         guard start.featureLevel >= Feature.oneLock.level,
-            keys.everything(at: revision).contains(where: { $0.lease != .none })
+            keys.everything(at: revision).contains(where: { $0.lease != .none && !isOfKey($0.lease, at: revision) })
         else { return nil }
         let end = other.keys[Recovery.key, at: other.keys.first].map { Recovery.end(in: $0.value) } ?? 0
         // The first leader may have needed a moment.

@@ -28,6 +28,8 @@ package final class CommittedHistory {
     package struct LeaseLife {
         package var moments: Range<Int>
         package let milliseconds: UInt64
+        /// That of a key with a TTL, which no client renews.
+        let endsWithKeys: Bool
         /// Each with the moment that set it.
         package var deadlines: [(moment: Int, time: UInt64)]
     }
@@ -294,7 +296,7 @@ package final class CommittedHistory {
         guard let held = leases[id] else { return }
         lives[id, default: []].append(
             LeaseLife(
-                moments: moments.count..<Int.max, milliseconds: held.milliseconds,
+                moments: moments.count..<Int.max, milliseconds: held.milliseconds, endsWithKeys: held.endsWithKeys,
                 deadlines: [(moments.count, held.deadline)]))
     }
 
