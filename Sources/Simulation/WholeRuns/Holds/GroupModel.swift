@@ -73,6 +73,14 @@ struct GroupModel {
         return shape.isUnused ? nil : (Int(shape.base), shape.start, shape.end)
     }
 
+    /// Consumers route keys only if the group has recorded their key. Those of 0.3.0 name their topic in the note and their metadata.
+    private var routesKeys: Bool {
+        settings.consumers.map { !$0.key.isEmpty }
+            ?? ([settings.note] + members.values.map(\.record.metadata)).allSatisfy {
+                $0.firstRange(of: "consumer group of topic ".utf8) == nil
+            }
+    }
+
     func partition(of key: Key) -> Int? {
         let (base, position) = (settings.partition(of: key.bytes), Key(settings.position(of: key.bytes)))
         return places.indices.first { number in
@@ -109,8 +117,10 @@ struct GroupModel {
         where !has(table[number], as: place) || !has(table.range(of: number), of: number) {
             return "partition \(number) as \(table[number]), and not as \(place)"
         }
-        guard let own = partition(of: key), table.partition(of: key) == own,
-            table.owner(of: key)?.name == members[places[own].owner]?.name
+        guard table.routesKeys == routesKeys else { return "that it routes keys: \(table.routesKeys)" }
+        let own = routesKeys ? partition(of: key) : nil
+        guard !routesKeys || table.partition(of: key) == own,
+            table.owner(of: key)?.name == own.flatMap({ members[places[$0].owner]?.name })
         else { return "key \(key) in partition \(table.partition(of: key))" }
         let decided = table.decision.map {
             "\($0.verdict.rawValue) \($0.plan) \(Array($0.note.utf8)) \(Array($0.user.utf8))"
