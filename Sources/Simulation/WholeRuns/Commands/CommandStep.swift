@@ -142,7 +142,11 @@ struct CommandStep: Sendable {
             try await $0.workOnQueue()
         },
         script(3, "feed follow --prefix --from-key") { try await $0.followFeed() },
-        script(3, "topic consume --batch --group --partitions --key-field --key-optional --member --metadata") {
+        script(3, "topic consume --batch --group --partitions --key-field --key-optional") {
+            try await $0.consumeTopic()
+        },
+        script(1, "topic consume --member --metadata") {
+            guard $0.worker.host.hasNewestLevel else { throw $0.earlyEnd }
             try await $0.consumeTopic()
         },
         script(2, "partition join --zone --weight; partition members; partition explain --key; partition diff --since")
