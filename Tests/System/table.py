@@ -31,8 +31,8 @@ GO = ["go", "clientv3"]
 TESTS = ["--scratch-path", ".build/tests", "--traits", "Mutations"]
 DEBUG = [*TESTS, "--explicit-target-dependency-import-check", "error",
          "-Xswiftc", "-Xfrontend", "-Xswiftc", "-gline-tables-only"]
-FULL_SIZE = ["env", "HOLDFAST_RUNS=240", "HOLDFAST_RAFT_SEEDS=0..<120",
-             *(f"{name}={value}" for name, value in os.environ.items() if name == "HOLDFAST_SHARED")]
+SHARED = ["env", *(f"{name}={value}" for name, value in os.environ.items() if name == "HOLDFAST_SHARED")]
+FULL_SIZE = [*SHARED, "HOLDFAST_RUNS=240", "HOLDFAST_RAFT_SEEDS=0..<120"]
 PAGES = ["README.md", *sorted(f"Sources/Manual/{page.name}" for page in ROOT.glob("Sources/Manual/*.md"))]
 
 PARTS = [
@@ -41,7 +41,8 @@ PARTS = [
     Part("release-build", script("harness/build"), ON_DEMAND, minutes=60,
          short=["holdfast", "cluster", "AccountService"]),
     Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=180),
-    Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60, after=RELEASE),
+    Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60, after=RELEASE,
+         yields_to=["debug-build"]),
     # It starts early, because it is the longest of those that get only the processor time that the other parts leave.
     Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=180),
     mutations_build("simulate"),
@@ -173,6 +174,9 @@ PARTS = [
     Part("cluster", tests("operations/cluster.py"), GATE, after=RELEASE, needs=["etcdctl", "ip"]),
 
     Part("selftest", tests("selftest/suite.py"), GATE),
+    # The README's command, for the gate. Its tests with servers mostly wait, and the new seeds get that time.
+    Part("gate-swift-test", [*SHARED, "swift", "test", "--skip-build", *TESTS], ON_DEMAND, after=["debug-build"],
+         minutes=40),
 
     # It counts instructions, which other load does not change.
     Part("budget", script("performance/budget/budget.py"), after=RELEASE, needs=["valgrind", "strip"]),

@@ -15,7 +15,7 @@ class Load(enum.Enum):
 
 
 # A build often has work for one processor only, so a second part computes beside it.
-AT_A_TIME = {Load.WAITS: 2, Load.COMPUTES: 2, Load.ALONE: 1}
+AT_A_TIME = {Load.WAITS: 3, Load.COMPUTES: 2, Load.ALONE: 1}
 
 
 class Runs(enum.Enum):
@@ -38,6 +38,8 @@ class Part:
     needs: Sequence[str] = ()
     # Parts that must pass first: builds.
     after: Sequence[str] = ()
+    # Parts that it lets finish first, if they are in the run.
+    yields_to: Sequence[str] = ()
     # Arguments that make it smaller in the gate.
     short: Sequence[str] = ()
     # Tools that it needs only at full size.
@@ -60,6 +62,7 @@ def next_part(waiting: Sequence[Part], running: Sequence[Part]) -> Part | None:
     unfinished = {part.name for part in [*waiting, *running]}
     for part in waiting:
         has_room = sum(other.load is part.load for other in running) < AT_A_TIME[part.load]
-        if unfinished.isdisjoint(part.after) and has_room and not (part.load is Load.ALONE and running):
+        is_next = unfinished.isdisjoint([*part.after, *part.yields_to])
+        if is_next and has_room and not (part.load is Load.ALONE and running):
             return part
     return None

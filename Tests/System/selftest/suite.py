@@ -58,12 +58,15 @@ def test_time_limit_and_leftover_processes(lab: Lab) -> None:
 
 
 def test_loads(_: Lab) -> None:
-    one, two, three = (Part(name, []) for name in "123")
+    *full, last = (Part(name, []) for name in "1234")
+    one = full[0]
     alone, build = Part("alone", [], load=Load.ALONE), Part("build", [], load=Load.COMPUTES)
-    expect("two parts wait at a time", [next_part([three], [one]), next_part([three], [one, two])], [three, None])
-    expect("one computes beside them", next_part([three, build], [one, two]), build)
+    expect("three parts wait at a time", [next_part([last], full[:2]), next_part([last], full)], [last, None])
+    expect("one computes beside them", next_part([last, build], full), build)
     expect("nothing overlaps a measurement", [next_part([alone], [one]), next_part([one], [alone])], [None, None])
     expect("a part waits for its build", next_part([Part("test", [], after=["build"])], [build]), None)
+    later = Part("later", [], yields_to=["build"])
+    expect("a part yields only to one in the run", [next_part([later], [build]), next_part([later], [])], [None, later])
 
 
 def test_table(_: Lab) -> None:
