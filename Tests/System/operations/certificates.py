@@ -4,6 +4,7 @@ import json
 import shutil
 import ssl
 import subprocess
+import time
 from pathlib import Path
 
 from harness import ROOT, Lab, attempt, expect, run, skip, wait_until
@@ -316,6 +317,7 @@ def test_users_and_renewal(lab: Lab) -> None:
 
     for kind in ["user", "role"]:
         call(operator, kind, "delete", "shop")
+    deleted = time.time()
     call(operator, "cert", "issue", folder, "shop", "--grant", "new/")
     expect("a deleted user's key gets no new permissions",
            [call(user, "put", "new/a", "1").returncode == 0 for user in ["moved", f"{folder}/users/shop"]],
@@ -324,10 +326,12 @@ def test_users_and_renewal(lab: Lab) -> None:
     check = call(operator, "check")
     expect("`check` warns of both certificates", (check.returncode, check.stdout.count(".crt expires on")), (1, 2))
     expect("and of those of users", "a certificate of the user" in check.stdout)
+    # Certificates have whole seconds, so one from the second of the deletion would need `cert accept`.
+    wait_until("that second has passed", lambda: time.time() > deleted + 1)
     run(lab.holdfast, "setup", folder, "--days", 730)
     for user, own in [("root", operator), ("shop", f"{folder}/users/shop")]:
         run(lab.holdfast, "cert", "issue", folder, user, "--days", 730)
-        call(own, "get", "new/a")
+        expect("the renewed certificate works", call(own, "get", "new/a").stderr, "")
     wait_until("a renewal ends the warning", lambda: call(operator, "check").returncode == 0)
     run(lab.holdfast, "setup", folder, "--members", "m2=127.0.0.2")
     expect("a running member keeps its folder", "in use" in call(operator, "setup", folder, "--remove", "m1").stderr)
