@@ -41,8 +41,9 @@ PARTS = [
     Part("release-build", script("harness/build"), ON_DEMAND, minutes=60,
          short=["holdfast", "cluster", "AccountService"]),
     Part("debug-build", ["swift", "build", "--build-tests", *DEBUG], ON_DEMAND, COMPUTES, minutes=180),
+    # The `swift run` of the part `cluster` would wait for the lock of this build.
     Part("simulate-build", [*script("harness/build"), "simulate"], ON_DEMAND, COMPUTES, minutes=60, after=RELEASE,
-         yields_to=["debug-build"]),
+         yields_to=["debug-build", "cluster"]),
     # It starts early, because it is the longest of those that get only the processor time that the other parts leave.
     Part("simulation", tests("faults/simulation.py"), load=COMPUTES, after=RELEASE, minutes=180),
     mutations_build("simulate"),
