@@ -36,6 +36,10 @@ extension CallCheck {
         }
         // A restore has raised the first revision.
         if error.errorClass == .restored { return history.keys.first > 1 }
+        // The second restore of a backup has abandoned the cluster of the first, from which the reader may have read.
+        if error.errorClass == .otherHistory, call.method == .topicsDescribe {
+            return checker.run.map { $0.recoveries > 1 } ?? true
+        }
         let code = error.code
         let isInLog = window.applied.contains { $0.outcome.rejection?.code.name == code }
         let isBusyInLog = window.applied.contains { $0.outcome.rejection?.code == .busy }

@@ -14,6 +14,8 @@ package protocol CheckedRun: AnyObject {
     var hasHadShortage: Bool { get }
     /// Whether members accept only requests of some kilobytes.
     var hasSmallRequests: Bool { get }
+    /// How often the operator has given up the cluster, to go on with a copy.
+    var recoveries: Int { get }
     var isCallerDead: Bool { get }
     func violate(_ invariant: Invariant, _ finding: String)
 }

@@ -49,6 +49,7 @@ struct Operator: Sendable {
     func loseCluster() async throws {
         try await run.stopClientsAtPoints()
         run.setRecovering(true)
+        world.recoveries += 1
         world.stopCluster()
         try await sleep(for: try world.configuration().requestTimeout + .seconds(2))
     }

@@ -32,6 +32,7 @@ package final class WholeWorld: @unchecked Sendable {
     /// Members and copies that faults have started.
     var extras: [MemberService] = []
     var hasSecondSiteTakenOver = false
+    package var recoveries = 0
     private var outages = OutageClock()
     private var calm: Duration?
     private(set) var faults: WholeFaults?
