@@ -11,6 +11,9 @@ package enum QueueLayout {
     /// Earlier releases used the time of any clock.
     package static let wholeRange = (start: Array("t0".utf8), end: Array("t8".utf8))
 
+    /// The length of an ID that Holdfast chooses.
+    package static let idBytes = 33
+
     /// The marks of items that no worker has.
     package static let (retryMark, failedMark) = (Array("retry".utf8), Array("failed".utf8))
     /// The workers of a queue have entries in the lock with this prefix and its name.
@@ -20,6 +23,8 @@ package enum QueueLayout {
     package static let candidatesMax = 8
     /// The escaped key of an item is its fencing token, which must fit into the 16 KiB of a request's metadata.
     package static let keyBytesMax = 14_000
+    /// A mark is random text, a space, and the name of the worker's process.
+    package static let markBytes = 16...96
     package static let reasonBytesMax = 1_024
     /// A full store or quota still takes this much.
     package static let reasonBytesBeyondLimits = 40
@@ -34,8 +39,15 @@ package enum QueueLayout {
     }
 
     package static func isChosenByHoldfast(_ id: [UInt8]) -> Bool {
-        id.count == 33 && id[0] == UInt8(ascii: "t") && "01234567".utf8.contains(id[1])
+        id.count == idBytes && id[0] == UInt8(ascii: "t") && "01234567".utf8.contains(id[1])
             && id.dropFirst().allSatisfy("0123456789abcdef".utf8.contains)
+    }
+
+    /// The ID at the end of a key, if Holdfast has chosen it.
+    package static func chosenID(in key: [UInt8]) -> [UInt8]? {
+        guard key.dropLast(idBytes).last == UInt8(ascii: "/") else { return nil }
+        let id = Array(key.suffix(idBytes))
+        return isChosenByHoldfast(id) ? id : nil
     }
 
     package static func digits(_ number: UInt64) -> String {

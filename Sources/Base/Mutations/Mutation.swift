@@ -468,6 +468,8 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case busyConsumerLooksStuck = 911
     case newConsumerLooksStuck = 912
     case stallsCheckNoPermission = 913
+    case digestHasItemIDs = 914
+    case markLacksProcess = 915
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -177,7 +177,8 @@ final class CallCheck: CallObservation {
         // The write that made the first revision of the model is not known.
         if revision == history.keys.first, window.isOpenEnded, operation.reads == nil { return }
         let (found, results) = (
-            response.withoutHeaders, window.results(of: operation, at: revision, order: response.keys)
+            response.withoutHeaders,
+            window.results(of: withItemsOfFirstWrite(operation, history), at: revision, order: response.keys)
         )
         try require(
             results.contains { $0.response == found || ($0.response == nil && $0.errors.isEmpty) }, .k8,

@@ -93,6 +93,8 @@
                     whole: "group-calls,topic-calls,aimed-faults", seeds: 200)
             case .takeTrustsOwnView:
                 Row("a member takes an item that is free only in its own view", whole: "queue-calls", seeds: 40)
+            case .digestHasItemIDs:
+                Row("a repeated write is another one if its new item has another ID", whole: "queue-calls", seeds: 10)
             case .retryReplacesNewItem:
                 Row("the retry of a failed item replaces a newer one with its ID", whole: "queue-calls", seeds: 200)
             case .feedForgetsEarlierParts:

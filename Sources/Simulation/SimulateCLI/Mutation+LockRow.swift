@@ -22,6 +22,7 @@
                 Row("a candidate leads during the delay of the former leader", whole: "mixed-locks", seeds: 40)
             case .deadlockStaysUnseen: Row("a deadlock is not reported", whole: "mixed-locks", seeds: 40)
             case .hungHandoverStaysUnseen: Row("a hung handover is not reported", whole: "stuck-work", seeds: 4)
+            case .markLacksProcess: Row("a stuck item does not name its process", whole: "stuck-work", seeds: 4)
             case .busyConsumerLooksStuck:
                 Row("a consumer that is behind is reported although it advances", whole: "stuck-work", seeds: 4)
             case .newConsumerLooksStuck:

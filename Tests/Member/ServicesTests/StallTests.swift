@@ -99,20 +99,21 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
     @Test mutating func `a taken item is a note while others wait, and a warning once its lease is broken`() throws {
         let ids = [1, 2].map { "t1900000000000000000000000000000\($0)" }
         add(.put(PutOperation(key: bytes("mail/\(ids[0])"), value: [])))
-        add(.put(PutOperation(key: bytes("mail.taken/\(ids[0])"), value: [1], lease: LeaseID(2))))
+        add(.put(PutOperation(key: bytes("mail.taken/\(ids[0])"), value: bytes("3f host pid 2"), lease: LeaseID(2))))
         wait(seconds: 100)
         #expect(try findings().isEmpty)
         add(.put(PutOperation(key: bytes("mail/\(ids[1])"), value: [])))
         wait(seconds: 61)
         #expect(
-            try findings().first?.hasPrefix("0 item \(ids[0]) of queue mail has been held by the client") == true)
+            try findings().first?.hasPrefix("0 item \(ids[0]) of queue mail has been held by process \"host pid 2\"")
+                == true)
         add(.breakLease(LeaseID(2)))
         #expect(try findings().isEmpty)
         wait(seconds: 61, steps: 1)
         wait(seconds: 10, steps: 1)
         let found = try #require(try findings().first)
         #expect(
-            found.hasPrefix("1 the client with lease 2 has blocked item \(ids[0])") && found.hasSuffix("revoke 2 --now")
+            found.hasPrefix("1 process \"host pid 2\" has blocked item \(ids[0])") && found.hasSuffix("revoke 2 --now")
         )
     }
 

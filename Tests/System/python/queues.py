@@ -68,7 +68,8 @@ def idle_workers(member: Member) -> int:
 def test_attempts_and_failed_items(lab: Lab) -> None:
     member = lab.member(LONG_LEASES).start()
     with connect(member) as holdfast:
-        bad = holdfast.enqueue("q", "bad")
+        bad = Enqueue("q", "bad")
+        holdfast.transaction([], [bad])
         run(*command(member, "queue", "put", "q", "swift"))
         for _ in range(2):
             holdfast.transaction([Condition.value("user", None)], [Put("user", "ann"), Enqueue("q", "ann")])
@@ -78,7 +79,7 @@ def test_attempts_and_failed_items(lab: Lab) -> None:
 
         def process(item: QueueItem) -> None:
             item.write_on_complete(Put(f"done/{item.text}", ""), Enqueue("next", item.value))
-            if item.id == bad:
+            if item.id == bad.id:
                 broken(item)
 
         expect("oldest first", work_on(holdfast, 4, process, attempts=2, retry_delay=0),
@@ -87,7 +88,7 @@ def test_attempts_and_failed_items(lab: Lab) -> None:
                [b"done/ann", b"done/swift"])
         expect("and add items", holdfast.queue_status("next").waiting, 2)
         [failed] = holdfast.failed_items("q")
-        expect("the failed item", (failed.id, failed.text, failed.reason), (bad, "bad", "ValueError: no address"))
+        expect("the failed item", (failed.id, failed.text, failed.reason), (bad.id, "bad", "ValueError: no address"))
         expect("it is retried once", [holdfast.retry_item(failed), holdfast.retry_item(failed)], [True, False])
         twice = [Put("k", "1"), Put("k", "2")]
         expect("with all attempts", work_on(holdfast, 1, lambda item: item.write_on_complete(*twice), attempts=1),
@@ -120,10 +121,11 @@ def test_items_with_a_request_id(lab: Lab) -> None:
         holdfast.create_namespace("users")
         first = order()
         expect("a repetition has the first results", order(), first)
-        attempt(*command(member, "queue", "put", "q", "one", "--request-id", "mail 1, é"))
+        run(*command(member, "queue", "put", "q", "one", "--request-id", "mail 1, é"))
+        run(*command(member, "queue", "put", "q", "five", "--request-id", "5"))
+        holdfast.enqueue("q", "five", request_id="5")
         items = {found.key.decode(): found.text for found in holdfast.get_prefix("q/")}
-        expect("each item once, also with the command", sorted(items.values()), ["four", "one", "three", "two"])
-        expect("its ID", items[f"q/{first[0]}"], "one")
+        expect("each item once, also with the command", sorted(items.values()), ["five", "four", "one", "three", "two"])
         with raises("other contents", InvalidRequest):
             holdfast.enqueue("q", "other", request_id="mail 1, é")
 

@@ -10,7 +10,8 @@ public struct TakeItemRequest: DescribedMessage {
     public var ownIDs = false
     /// The item comes back when this lease ends.
     public var lease: Int64 = 0
-    /// Identifies the attempt: 16 to 40 random bytes, new for each request.
+    /// Identifies the attempt with 16 to 96 bytes: a new random text, a space, and the name of the process.
+    /// Findings about stuck work show that name.
     public var mark: [UInt8] = []
 
     public init() {}

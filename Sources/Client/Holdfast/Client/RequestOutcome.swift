@@ -113,10 +113,33 @@ extension HoldfastClient {
             do throws(HoldfastError) {
                 if try await checksRequestIDs() { return try await send(as: id.text) }
             } catch {
-                guard error.lacksFeatureLevel else { throw error.of(id) }
+                guard error.lacksFeatureLevel, !Self.addsFreshItems else { throw error.of(id) }
             }
         }
         return try await write(named: id) { id throws(HoldfastError) in try await send(as: id.textWithExpiry) }
+    }
+
+    /// Whether the write has items with new IDs, which only an ID without an expiry can repeat.
+    @TaskLocal private static var addsFreshItems = false
+
+    /// Sends a write that adds items to queues.
+    ///
+    /// - Parameter attempt: gets the ID to send, and whether the IDs of the items must follow from it. Below feature level 7 a repetition
+    ///   must have the same items, and so must that of a write from before the upgrade.
+    func writeItems<Success: Sendable>(
+        named id: RequestID, _ attempt: (RequestID, _ derivesItems: Bool) async throws(HoldfastError) -> Success
+    ) async throws(HoldfastError) -> Success {
+        if id.canOmitExpiry, id.hasValidName {
+            let result = await Self.$addsFreshItems.withValue(true) { () async -> Result<Success, HoldfastError> in
+                do throws(HoldfastError) { return .success(try await attempt(id, false)) } catch {
+                    return .failure(error)
+                }
+            }
+            guard case .failure(let error) = result, error.lacksFeatureLevel || error.code == .requestMismatch else {
+                return try result.get()
+            }
+        }
+        return try await write(named: id) { id throws(HoldfastError) in try await attempt(id, true) }
     }
 
     /// etcd would ignore them.
@@ -129,7 +152,7 @@ extension HoldfastClient {
     }
 
     /// Calls `attempt` with each expiry that an earlier write with the ID may have had, until there is no mismatch.
-    func write<Success>(named id: RequestID, _ attempt: (RequestID) async throws(HoldfastError) -> Success)
+    private func write<Success>(named id: RequestID, _ attempt: (RequestID) async throws(HoldfastError) -> Success)
         async throws(HoldfastError) -> Success
     {
         guard id.hasValidName else {

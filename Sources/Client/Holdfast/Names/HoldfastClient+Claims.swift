@@ -68,8 +68,9 @@ extension HoldfastClient {
                 return .granted(try await claim(request, with: transaction.request, id: id))
             }
             return .granted(
-                try await write(named: id) { id throws(HoldfastError) in
-                    try await claim(request, with: transaction.request(namingItemsAfter: id), id: id)
+                try await writeItems(named: id) { id, derivesItems throws(HoldfastError) in
+                    try await claim(
+                        request, with: transaction.request(namingItemsAfter: derivesItems ? id : nil), id: id)
                 })
         } catch {
             guard error.code == .taken else { throw error }

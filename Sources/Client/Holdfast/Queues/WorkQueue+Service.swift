@@ -1,5 +1,10 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import LinuxSystem
 internal import Protobuf
 internal import Synchronization
 
@@ -69,10 +74,18 @@ extension WorkQueue {
         }
     }
 
+    private static func newMark() -> [UInt8] {
+        #if Mutations
+            if hasMutation(.markLacksProcess) { return ItemID.make() }
+        #endif
+        let text = "\(QueueLayout.digits(SystemRandom.seed())) \(Acquisition.processLabel)"
+        return Array(text.utf8.prefix(QueueLayout.markBytes.upperBound))
+    }
+
     private func takeAtMember(_ session: Session) async throws(HoldfastError) -> QueueItem? {
         var (request, release) = (TakeItemRequest(), FinishItemRequest())
         (request.queue, request.ownIDs) = (client.absolute(name).bytes, hasOwnIDs)
-        (request.lease, request.mark) = (session.lease.number, ItemID.make())
+        (request.lease, request.mark) = (session.lease.number, Self.newMark())
         (release.queue, release.lease, release.mark) = (request.queue, request.lease, request.mark)
         let subject = QueueItem.subject(of: name, client)
         let undo: Session.Cleanup = { [release] () throws(HoldfastError) in

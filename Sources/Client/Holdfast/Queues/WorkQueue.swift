@@ -44,7 +44,8 @@ public struct WorkQueue: Sendable {
     /// Adds the item only once, however often it is sent with this ID.
     public func put(_ value: Value, id: RequestID) async throws(HoldfastError) {
         try checkNameForNewItems()
-        _ = try await client.write(named: id) { id throws(HoldfastError) in
+        _ = try await client.writeItems(named: id) { id, derivesItems throws(HoldfastError) in
+            guard derivesItems else { return try await client.put(newKey(), value, id: id) }
             let (time, random) = try await firstID(of: id)
             return try await client.put(Key(items.bytes + ItemID.make(at: time, random)), value, id: id)
         }
@@ -116,8 +117,8 @@ extension Transaction.Operations {
 
 extension Transaction {
     /// The request with keys for the new items that follow from its ID, so that a repeated transaction has the same contents.
-    func request(namingItemsAfter id: RequestID) async throws(HoldfastError) -> TxnRequest {
-        guard let (time, random) = try await items.first?.queue.firstID(of: id) else { return request }
+    func request(namingItemsAfter id: RequestID?) async throws(HoldfastError) -> TxnRequest {
+        guard let id, let (time, random) = try await items.first?.queue.firstID(of: id) else { return request }
         var keys: [[UInt8]: [UInt8]] = [:]
         for (index, item) in items.enumerated() {
             keys[item.key.bytes] = item.queue.items.bytes + ItemID.make(at: time + UInt64(index), random)

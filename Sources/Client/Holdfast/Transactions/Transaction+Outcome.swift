@@ -44,8 +44,8 @@ extension HoldfastClient {
         for item in transaction.items { try item.queue.check(isOf: self) }
         let response: TxnResponse =
             if let id, !transaction.items.isEmpty {
-                try await write(named: id) { id throws(HoldfastError) in
-                    try await write(.kvTxn, transaction.request(namingItemsAfter: id), id: id)
+                try await writeItems(named: id) { id, derivesItems throws(HoldfastError) in
+                    try await write(.kvTxn, transaction.request(namingItemsAfter: derivesItems ? id : nil), id: id)
                 }
             } else {
                 try await write(.kvTxn, transaction.request, id: id)

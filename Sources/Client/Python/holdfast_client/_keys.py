@@ -12,7 +12,7 @@ from ._calls import Call, Check
 from ._cluster import Cluster
 from ._cursors import Cursor
 from ._holds import Session
-from ._items import check_queue, item_ids_of, new_item_id
+from ._items import check_queue, new_item_id
 from ._scopes import Sessions
 from ._streams import Stream
 from ._turns import end_lasting
@@ -133,11 +133,8 @@ class Enqueue(Put):
 
     @property
     def id(self) -> str:
-        """In a write with a `request_id` the item gets another one, which follows from that."""
+        """If the write repeats one with the same `request_id`, the item keeps the ID that it had then."""
         return str(self.key).rpartition("/")[2]
-
-    def _with_id(self, item_id: str) -> Put:
-        return Put(str(self.key).removesuffix(self.id) + item_id, self.value)
 
 
 @dataclass(frozen=True)
@@ -357,7 +354,7 @@ class Keys(Sessions):
 
         Raises HistoryGone if the cluster was set back to before the read of an `unchanged`.
         """
-        both = [operation._message() for operation in await self._repeatable([*then, *otherwise], request_id)]
+        both = [operation._message() for operation in [*then, *otherwise]]
         compare = [condition._message for condition in when]
         request = {"compare": compare, "success": both[: len(then)], "failure": both[len(then) :]}
         headers = [(await self._cursor_of(when)).header]
@@ -381,13 +378,6 @@ class Keys(Sessions):
             )
             raise HoldfastError(message, Outcome.UNKNOWN, "APPLIED")
         return result
-
-    async def _repeatable(self, operations: Sequence[_Operation], request_id: str | None) -> Sequence[_Operation | Put]:
-        """A repeated request must have the same contents, so the IDs of its new items follow from its own."""
-        if request_id is None or not any(isinstance(operation, Enqueue) for operation in operations):
-            return operations
-        ids = iter(await item_ids_of(self, request_id, len(operations)))
-        return [one._with_id(next(ids)) if isinstance(one, Enqueue) else one for one in operations]
 
     async def _cursor_of(self, when: Sequence[Condition]) -> Cursor:
         """A request has room for one. A read from before a change of leader needs a check of its own."""

@@ -80,7 +80,7 @@ class Names(Keys):
         terms = {"action": "CLAIM", "owner": owner, **_terms(ttl, metadata)}
         request = {
             "changes": [{"namespace": namespace, "value": name, **terms} for namespace, name in names],
-            "transaction": _wire.transaction(write._encoded() for write in await self._repeatable(writes, request_id)),
+            "transaction": _wire.transaction(write._encoded() for write in writes),
         }
         try:
             response = await self._write(f"{_UNIQUE}/change", request, request_id=request_id)

@@ -23,6 +23,7 @@ from .errors import HoldfastError, LimitReached, LockLost, NotFound, Outcome, Un
 
 _QUEUES = "/holdfast/v1/queues"
 _DELAY_SECONDS_MAX = 30
+_MARK_BYTES_MAX = 96
 _REASON_BYTES_MAX = 1_024
 
 
@@ -179,7 +180,7 @@ class _Worker:
 
     async def _take(self, session: Session) -> bool:
         """Makes one attempt, if an item is free. Returns whether more are."""
-        mark = _wire.encode(secrets.token_hex(16))
+        mark = _wire.encode(f"{secrets.token_hex(8)} {process_label()}".encode(errors="replace")[:_MARK_BYTES_MAX])
         request = self._request(own_ids=self.own_ids, lease=session.lease, mark=mark)
         call = await self.client._write_call(f"{_QUEUES}/take", request, session)
         call.is_new = True
@@ -276,11 +277,9 @@ class _Worker:
 
 
 class Queues(Locks):
-    async def enqueue(self, queue: str, value: Bytes, *, request_id: str | None = None) -> str:
-        """Adds an item to a queue, and returns its ID. With other writes use `Enqueue`."""
-        [item] = await self._repeatable([Enqueue(queue, value)], request_id)
-        await self.put(item.key, item.value, request_id=request_id)
-        return str(item.key).rpartition("/")[2]
+    async def enqueue(self, queue: str, value: Bytes, *, request_id: str | None = None) -> None:
+        """Adds an item to a queue. With other writes use `Enqueue`."""
+        await self.put(Enqueue(queue, value).key, value, request_id=request_id)
 
     async def work(
         self,

@@ -94,24 +94,6 @@ def field(tag: int, value: Bytes | int) -> bytes:
     return bytes([*head, rest]) + content
 
 
-def _varint(message: bytes, start: int) -> tuple[int, int]:
-    """The number, and where it ends."""
-    end = next((at for at in range(start, len(message)) if message[at] < 0x80), len(message)) + 1
-    return sum((byte & 0x7F) << 7 * place for place, byte in enumerate(message[start:end])), end
-
-
-def number_in(message: bytes, tag: int) -> int:
-    """A field of a Protocol Buffers message that has only numbers, bytes and messages; 0 if it is missing."""
-    at = 0
-    while at < len(message):
-        head, at = _varint(message, at)
-        value, at = _varint(message, at)
-        if head == tag << 3:
-            return value
-        at += value if head & 7 == 2 else 0
-    return 0
-
-
 def _comparison(compare: JSON) -> bytes:
     """A Compare, from its JSON."""
     result = ["EQUAL", "GREATER", "LESS", "NOT_EQUAL"].index(compare.get("result", "EQUAL"))

@@ -35,6 +35,8 @@ public enum Feature: CaseIterable, Sendable {
     case tenants
     /// A partition group records how its consumers divide a topic (``ConsumerGroup``), and a commit can name the first message of its batch.
     case consumerGroups
+    /// The mark of a taken item passes the limits of space also if it has the name of its process.
+    case longMarks
     /// Followers tell each other that they miss the leader. Earlier releases cannot read that.
     case earlySuspicion
     /// Logins and request IDs belong to one life of a user, and certificates can be revoked: `AccessRecord`. The audit log records changes
@@ -46,7 +48,7 @@ public enum Feature: CaseIterable, Sendable {
     public var level: UInt32 {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
-            .keyCommands, .requestIDsByText,
+            .keyCommands, .requestIDsByText, .longMarks,
             .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion,
             .newCopyBesideOld, .defaultRetention, .accessRecord:
             7

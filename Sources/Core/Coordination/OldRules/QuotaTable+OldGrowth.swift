@@ -24,7 +24,7 @@ extension QuotaTable {
                 index.forEach(of: key) { add($0, -1, -key.count - old.value.count) }
             case .put(let put):
                 if freed != nil, !put.ignoresValue,
-                    QueueKey(put.key, in: view, allowsShortID: false)?.isMark(put.value) == true
+                    QueueKey(put.key, in: view, allowsShortID: false)?.isMark(put.value, mayBeLong: false) == true
                 {
                     continue
                 }

@@ -18,9 +18,10 @@ struct QueueKey {
     /// The size of the item's value.
     private let itemBytes: Int
 
-    /// With these bounds the marks of an item take at most eight times its size, with an ID counted as at least this long.
+    /// With these bounds the marks of an item take at most eleven times its size, with an ID counted as at least this long.
     private static let idBytesMin = 16
     private static let markBytesMax = 40
+    private static let longMarkBytesMax = 96
     private static let largeItemBytesMin = 256
 
     /// Nil unless the key belongs to an item that exists.
@@ -63,20 +64,29 @@ struct QueueKey {
     }
 
     /// Whether the value only says that the item is taken, or counts an attempt.
-    func isMark(_ value: [UInt8]) -> Bool { part != .failed && value.count <= Self.markBytesMax }
+    func isMark(_ value: [UInt8], mayBeLong: Bool) -> Bool {
+        part != .failed && value.count <= (mayBeLong && part == .taken ? Self.longMarkBytesMax : Self.markBytesMax)
+    }
+
+    /// The process that the value of a mark names after its first space.
+    static func process(inMark value: [UInt8]) -> [UInt8] { Array(value.drop { $0 != UInt8(ascii: " ") }.dropFirst()) }
 
     /// Whether all puts are marks, or move an item to the failed ones.
-    fileprivate static func areAll(_ operations: [MVCC.Operation], in view: StoreView, allowsShortID: Bool) -> Bool {
+    fileprivate static func areAll(
+        _ operations: [MVCC.Operation], in view: StoreView, allowsShortID: Bool, mayBeLong: Bool
+    ) -> Bool {
         operations.allSatisfy { operation in
             switch operation {
             case .range, .deleteRange: return true
             case .transaction(let nested):
-                return areAll(nested.success + nested.failure, in: view, allowsShortID: allowsShortID)
+                return areAll(
+                    nested.success + nested.failure, in: view, allowsShortID: allowsShortID, mayBeLong: mayBeLong)
             case .put(let put):
                 guard !put.ignoresValue, let key = QueueKey(put.key, in: view, allowsShortID: allowsShortID) else {
                     return false
                 }
-                return key.isMark(put.value) || (key.part == .failed && put.value.count <= key.itemBytes)
+                return key.isMark(put.value, mayBeLong: mayBeLong)
+                    || (key.part == .failed && put.value.count <= key.itemBytes)
             }
         }
     }
@@ -101,7 +111,9 @@ extension CoordinationState {
         return switch command {
         case .grantLease: hasID && leases.count < Self.leasesBeyondNoSpaceMax
         case .transaction(let transaction):
-            QueueKey.areAll([.transaction(transaction)], in: view, allowsShortID: allows(.shortQueueIDs))
+            QueueKey.areAll(
+                [.transaction(transaction)], in: view, allowsShortID: allows(.shortQueueIDs),
+                mayBeLong: allows(.longMarks))
         case .registry(.topic(.configure(let topic, let retention)), let transaction):
             allows(.promptRetention) && retention.isBounded && transaction?.putCount ?? 0 == 0
                 && view.get(topic.recordKey) != nil

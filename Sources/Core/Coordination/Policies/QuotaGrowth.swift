@@ -14,6 +14,7 @@ struct QuotaGrowth {
     private let view: StoreView
     private let index: PrefixIndex
     private let passesMarks: Bool
+    private let hasLongMarks: Bool
     private let isStrict: Bool
     /// Whether the operations include the changes of a registry. A client's own have no key of a registry, if they are valid.
     private let isOfRegistry: Bool
@@ -26,11 +27,11 @@ struct QuotaGrowth {
     /// - Parameter isStrict: for a tenant above its quota. Marks pass a quota, so their deletion frees no room for other keys then,
     ///   and neither does that of an item whose marks stay.
     init(
-        of operations: [MVCC.Operation], in view: StoreView, _ index: PrefixIndex, passesMarks: Bool, isStrict: Bool,
-        isOfRegistry: Bool = false
+        of operations: [MVCC.Operation], in view: StoreView, _ index: PrefixIndex, passesMarks: Bool,
+        hasLongMarks: Bool, isStrict: Bool, isOfRegistry: Bool = false
     ) {
         (self.view, self.index, self.passesMarks) = (view, index, passesMarks)
-        (self.isStrict, self.isOfRegistry) = (isStrict, isOfRegistry)
+        (self.hasLongMarks, self.isStrict, self.isOfRegistry) = (hasLongMarks, isStrict, isOfRegistry)
         if isStrict { notePuts(of: operations) }
         byQuota = growth(of: operations)
     }
@@ -66,7 +67,9 @@ struct QuotaGrowth {
                 }
             case .put(let put):
                 guard !put.ignoresValue,
-                    !passesMarks || QueueKey(put.key, in: view, allowsShortID: true)?.isMark(put.value) != true
+                    !passesMarks
+                        || QueueKey(put.key, in: view, allowsShortID: true)?.isMark(put.value, mayBeLong: hasLongMarks)
+                            != true
                 else { continue }
                 var keepsItem: Set<Int> = []
                 if isStrict, let source = source(ofMove: put, in: operations) {

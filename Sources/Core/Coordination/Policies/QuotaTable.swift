@@ -147,7 +147,8 @@ public struct QuotaTable: Hashable, Sendable {
     ///   - isExact: whether ``QuotaGrowth`` counts. Otherwise the larger branch of a transaction does.
     ///   - countsRegistries: whether the keys of the registries take room.
     func rejection(
-        of command: Command, in view: StoreView, letsQueuesDrain: Bool, isExact: Bool, countsRegistries: Bool
+        of command: Command, in view: StoreView, letsQueuesDrain: Bool, hasLongMarks: Bool, isExact: Bool,
+        countsRegistries: Bool
     ) -> RegistryError? {
         if command.writesOnly(where: { _, put in put.map { hasRoom(forNew: $0, countsRegistries) } ?? true }) {
             return nil
@@ -160,8 +161,11 @@ public struct QuotaTable: Hashable, Sendable {
             }
         return rejection(countsRegistries: countsRegistries) { isStrict in
             guard isExact else { return oldGrowth(of: operations, in: view, letsQueuesDrain) }
-            return QuotaGrowth(of: operations, in: view, index, passesMarks: letsQueuesDrain, isStrict: isStrict)
-                .byQuota
+            return QuotaGrowth(
+                of: operations, in: view, index, passesMarks: letsQueuesDrain, hasLongMarks: hasLongMarks,
+                isStrict: isStrict
+            )
+            .byQuota
         }
     }
 
@@ -177,7 +181,8 @@ public struct QuotaTable: Hashable, Sendable {
         guard rejection(countsRegistries: true, growth: { _ in most }) != nil else { return nil }
         return rejection(countsRegistries: true, mayUseReserve: mayUseReserve) { isStrict in
             QuotaGrowth(
-                of: [.transaction(whole)], in: view, index, passesMarks: true, isStrict: isStrict, isOfRegistry: true
+                of: [.transaction(whole)], in: view, index, passesMarks: true, hasLongMarks: true, isStrict: isStrict,
+                isOfRegistry: true
             ).byQuota
         }
     }

@@ -173,7 +173,9 @@ extension CoordinationState {
                 view.count(KeyRange(key: queue + "\(part)/t18".utf8, end: queue + "\(part)/t1g".utf8))
             }
             return (
-                PendingWork.Holder(token: created.number, lease: key.lease, range: KeyRange(key: mark)),
+                PendingWork.Holder(
+                    token: created.number, lease: key.lease, process: QueueKey.process(inMark: key.value),
+                    range: KeyRange(key: mark)),
                 max(counts[0] - counts[1], 0)
             )
         }

@@ -73,6 +73,11 @@ public struct ClientRequestTable: Sendable {
         if case .executed = recall(id, of: user, at: time) { true } else { false }
     }
 
+    /// The digest of the request whose result is stored.
+    public func digest(of id: ClientRequestID, of user: UserName, at time: UInt64) -> UInt64? {
+        if case .executed(let record) = recall(id, of: user, at: time) { record.digest } else { nil }
+    }
+
     /// The error for an ID whose name is stored with another expiry. It applies below ``Feature/requestIDsByText``.
     public func mismatch(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> RegistryError? {
         guard case .rejected(let error) = recall(id, of: user, at: time, matchesExpiry: true) else { return nil }

@@ -205,7 +205,8 @@ public struct CoordinationState: Sendable {
         }
         guard !quotas.isEmpty else { return nil }
         return quotas.rejection(
-            of: command, in: view, letsQueuesDrain: letsQueuesDrain, isExact: allows(.exactQuotas),
+            of: command, in: view, letsQueuesDrain: letsQueuesDrain, hasLongMarks: allows(.longMarks),
+            isExact: allows(.exactQuotas),
             countsRegistries: allows(.tenants)
         ).map { .success(.rejected($0)) }
     }

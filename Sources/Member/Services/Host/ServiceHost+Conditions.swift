@@ -28,9 +28,27 @@ extension ServiceHost {
         }
         guard let id = conditions.operation else { return }
         try checkShare(for: id, call)
-        var digest = StableHash()
-        digest.add(content())
-        conditions.digest = digest.value
+        conditions.digest = digest(of: content(), command, id, call)
+    }
+
+    /// A client chooses new IDs for its items each time that it sends a write. So they are no part of its contents.
+    ///
+    /// An ID with an expiry may also go to a member of 0.3.0, which counts them. So there they count, unless the first write had no expiry.
+    private func digest(of content: [UInt8], _ command: Command, _ id: ClientRequestID, _ call: Call) -> UInt64 {
+        func digest(_ bytes: [UInt8]) -> UInt64 {
+            var hash = StableHash()
+            hash.add(bytes)
+            return hash.value
+        }
+        guard case .named(_, let expiry) = id, case let items = command.newItemIDs, !items.isEmpty else {
+            return digest(content)
+        }
+        #if Mutations
+            if hasMutation(.digestHasItemIDs) { return digest(content) }
+        #endif
+        let (bare, user) = (digest(content.blanking(items)), (try? user(of: call)) ?? UserName(""))
+        let isBare = expiry == nil || node.state.operations.digest(of: id, of: user, at: node.state.time) == bare
+        return isBare ? bare : digest(content)
     }
 
     /// Whether a call is a retry that gets its stored result. What has changed since the first attempt is then no reason to reject it.

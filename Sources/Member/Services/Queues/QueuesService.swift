@@ -22,7 +22,6 @@ final class QueuesService: Service {
 
     /// A member that knows the service also serves it for the other calls of an attempt.
     private static let level = Feature.oneLock.level
-    private static let markBytes = 16...40
     private static let failedItemsMax = 1_000
     /// The writes that one call makes before its own.
     private static let stepsMax = 2 * QueueLayout.attemptsTakenBackMax
@@ -77,8 +76,8 @@ final class QueuesService: Service {
     }
 
     private func check(mark: [UInt8]) throws(RequestError) {
-        guard Self.markBytes.contains(mark.count) else {
-            throw RequestError(.invalidArgument, "holdfast: mark must have 16 to 40 bytes")
+        guard QueueLayout.markBytes.contains(mark.count) else {
+            throw RequestError(.invalidArgument, "holdfast: mark must have 16 to 96 bytes")
         }
     }
 

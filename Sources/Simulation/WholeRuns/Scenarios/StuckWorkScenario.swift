@@ -42,7 +42,10 @@ struct StuckWorkScenario: Sendable {
                 try await withThrowingTaskGroup(of: Void.self) { stuck in
                     stuck.addTask { try await freeHandover(client) }
                     stuck.addTask { try await freeConsumer(commands.pick(Failure.allCases), client) }
-                    stuck.addTask { try await freeLock(client) }
+                    stuck.addTask {
+                        try await freeLock(client)
+                        try await freeItem(client)
+                    }
                     try await stuck.waitForAll()
                 }
                 let left = try await findings(client).filter { $0.severity != .ok }.map(\.text)
@@ -157,6 +160,18 @@ struct StuckWorkScenario: Sendable {
         try await waitUntilFree("lock")
     }
 
+    private func freeItem(_ client: HoldfastClient) async throws {
+        let (queue, hasBegun) = (client.queue(Key(Self.stuck)), Guarded(false))
+        for value in ["first", "second"] { try await queue.put(Value(value)) }
+        async let _ = queue.work(timeToLive: .seconds(3)) { _ in
+            guard !hasBegun.value else { return free("item") }
+            hasBegun.change { $0 = true }
+            try await idle()
+        }
+        try await follow(remedy: 0, of: "holder", .ok, client, stranger: "item")
+        try await waitUntilFree("item")
+    }
+
     /// It also ends with a run that has failed.
     private func hang(until work: String) async {
         await withoutCancellation {
@@ -186,7 +201,9 @@ struct StuckWorkScenario: Sendable {
     }
 
     /// Waits for the finding about stuck work of a kind, and runs one of its commands.
-    private func follow(remedy: Int, of kind: String, _ severity: Severity, _ client: HoldfastClient) async throws {
+    private func follow(
+        remedy: Int, of kind: String, _ severity: Severity, _ client: HoldfastClient, stranger: String? = nil
+    ) async throws {
         var found: Finding?
         try await commands.waitUntilNil {
             found = try await findings(client).first {
@@ -205,7 +222,7 @@ struct StuckWorkScenario: Sendable {
             let result = try await commands.expect(1, "check", client.configuration.flags())
             commands.require(result.output.contains(": \(line)\n"), "`check` does not print `\(line)`", result)
         }
-        if site.user != nil { try await checkStranger(named: "\(kind)-\(severity.rawValue)", client) }
+        if site.user != nil { try await checkStranger(named: "\(stranger ?? kind)-\(severity.rawValue)", client) }
         let words = Array(Self.words(of: line).dropFirst())
         let count = words.first == "lock" ? 1 : 2
         try await commands.expect(
