@@ -47,6 +47,8 @@ class Call:
     login: str | None = None
     #: Whether older members lack its path. Otherwise the status 404 is from something that is no member.
     is_new: bool = False
+    #: Runs after each attempt was sent, while the member works on it.
+    meanwhile: Callable[[], None] | None = None
     request_id: str = ""
     #: When the attempt that has succeeded was sent.
     sent_at: float = 0

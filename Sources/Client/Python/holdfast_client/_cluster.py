@@ -118,6 +118,8 @@ class Cluster(Connections):
             # A member that rejects a large request responds, and closes the connection without reading it.
             with contextlib.suppress(Broken):
                 await self.send(exchange, call.path, headers, call.message, retries, deadline)
+            if call.meanwhile:
+                call.meanwhile()
             exchange.silence = self._silence_of(call, exchange.member, retries)
             while not response.is_complete and response.status != 413:
                 until = min(deadline, self.runtime.now() + silence)
@@ -137,7 +139,7 @@ class Cluster(Connections):
         if response.status != 200:
             failure = _wire.error(message, response.headers)
             # The header covers all attempts with this request ID.
-            if response.headers.get("holdfast-outcome") == "not-applied" and call.request_id:
+            if response.header("holdfast-outcome") == "not-applied" and call.request_id:
                 call.may_be_applied = False
             elif failure.outcome is Outcome.NOT_APPLIED:
                 call.may_be_applied = was_in_doubt

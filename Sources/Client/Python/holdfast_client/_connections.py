@@ -95,12 +95,16 @@ class Retries:
         self._strangers: set[Address] = set()
 
     @property
+    def is_first(self) -> bool:
+        return not self._failures
+
+    @property
     def passes(self) -> int:
         return self._failures // len(self._directory.addresses)
 
     @property
     def round(self) -> int:
-        return self._failures // max(len(self._directory.addresses), _ROUND_ATTEMPTS_MIN)
+        return self._failures and self._failures // max(len(self._directory.addresses), _ROUND_ATTEMPTS_MIN)
 
     @property
     def patience(self) -> int:
@@ -165,19 +169,21 @@ class Connections:
     @property
     def state(self) -> State:
         """Forks from C run no hooks, so each use compares the process."""
-        states: dict[object, State] = vars(self._local).setdefault("states", {})
         identity = self.runtime.identity()
-        if state := states.get(identity):
+        try:
+            state: State = self._local.states[identity]
             return state
+        except (AttributeError, KeyError):
+            states: dict[object, State] = vars(self._local).setdefault("states", {})
         for earlier in list(states):
             if earlier != identity:
                 states.pop(earlier, None)
         # Threads that begin together must get one state, or their writes would have the same request IDs.
         return states.setdefault(identity, State())
 
-    async def connect(self, retries: Retries, login: str, seconds: float, check: Check) -> Exchange:
-        """`seconds` limits connecting, and then the vote on the cluster."""
-        idle = link = self.state.idle.take(retries.address, retries.accepts)
+    async def connect(self, retries: Retries, login: str, seconds: float, check: Check, spare: int = 0) -> Exchange:
+        """`seconds` limits connecting, and then the vote on the cluster. `spare` idle connections stay idle."""
+        idle = link = self.state.idle.take(retries.address, retries.accepts, self.runtime.now(), spare)
         if not link:
             silence = Silence(retries.address, self.runtime.now(), patience=retries.patience)
             link = await self._open(retries.address, retries.accepts, seconds, check, silence)
@@ -233,7 +239,7 @@ class Connections:
             raise Unavailable(str(error)) from None
 
     async def _keep_open(self, exchange: Exchange, seconds: float) -> None:
-        if exchange.response.headers.get("connection") == "close":
+        if exchange.response.header("connection") == "close":
             exchange.connection.close()
             exchange.link.connection = (await self._dial(exchange.member.address, seconds)).connection
 
@@ -343,7 +349,7 @@ class Connections:
     async def _probe(self, probe: Probe) -> None:
         state, now, until = self.state, self.runtime.now, probe.until
         try:
-            idle = state.idle.take(probe.address, probe.accepts)
+            idle = state.idle.take(probe.address, probe.accepts, now())
             link = idle or await self._open(probe.address, probe.accepts, until - now(), unchecked, None)
             exchange, probe.reached = Exchange(link, is_reused=bool(idle)), link.member
             path, message = (_IDENTIFY, {"serializable": True}) if link.checks_tokens else (STATUS, {})
@@ -361,8 +367,8 @@ class Connections:
             self._served(link.member, status)
 
     def release(self, exchange: Exchange) -> None:
-        if exchange.response.is_complete and exchange.response.headers.get("connection") != "close":
-            self.state.idle.put(exchange.link)
+        if exchange.response.is_complete and exchange.response.header("connection") != "close":
+            self.state.idle.put(exchange.link, self.runtime.now())
         else:
             exchange.connection.close()
 

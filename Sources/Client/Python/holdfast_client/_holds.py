@@ -94,7 +94,7 @@ class Hold:
     @property
     def valid(self) -> bool:
         """False from the moment at which another process could have it, by this machine's clock."""
-        return not self._why_lost()
+        return self._seconds_left() > 0
 
     def check(self) -> None:
         """Raises LockLost unless it is valid."""
@@ -129,6 +129,17 @@ class Hold:
 
     def _valid_until(self) -> float:
         return min(self._deadline, self._parent._valid_until() if self._parent else math.inf)
+
+    def _seconds_left(self) -> float:
+        """Above 0 exactly if `_why_lost` has no reason. It asks for the time and the process only once."""
+        runtime, until = self._cluster.runtime, math.inf
+        process = runtime.process()
+        hold: Hold | None = self
+        while hold:
+            if hold._reason or hold._process != process:
+                return 0
+            until, hold = hold._deadline if hold._deadline < until else until, hold._parent
+        return until - runtime.now()
 
     def _why_lost(self) -> str:
         if self._is_inherited:

@@ -3,6 +3,7 @@
 import collections
 import contextlib
 import math
+from binascii import a2b_base64
 from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
@@ -23,9 +24,10 @@ _PAGE_KEYS = 1_000
 _LISTINGS_MAX = 5
 _Item = TypeVar("_Item")
 _Operation = TypeVar("_Operation")
+_NO_CURSOR = Cursor()
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, init=False)
 class KeyValue:
     key: bytes
     value: bytes
@@ -34,7 +36,15 @@ class KeyValue:
     created: int
     #: 0 if it has none.
     lease: int
-    _cursor: Cursor = field(default=Cursor(), repr=False, compare=False)
+    _cursor: Cursor = field(default=_NO_CURSOR, repr=False, compare=False)
+
+    def __init__(
+        self, key: bytes, value: bytes, modified: int, created: int, lease: int, _cursor: Cursor = _NO_CURSOR
+    ) -> None:
+        # The generated one of a frozen class takes more than twice as long, and a read makes one for each key.
+        own = self.__dict__
+        own["key"], own["value"], own["modified"] = key, value, modified
+        own["created"], own["lease"], own["_cursor"] = created, lease, _cursor
 
     @property
     def text(self) -> str:
@@ -42,9 +52,10 @@ class KeyValue:
 
 
 def _key_value(found: JSON, cursor: Cursor) -> KeyValue:
-    modified, created = _wire.number(found, "mod_revision"), _wire.number(found, "create_revision")
-    key, value = _wire.data(found, "key"), _wire.data(found, "value")
-    return KeyValue(key, value, modified, created, _wire.number(found, "lease"), cursor)
+    get = found.get
+    key, value = a2b_base64(get("key", "")), a2b_base64(get("value", ""))
+    lease = int(found["lease"]) if "lease" in found else 0
+    return KeyValue(key, value, int(get("mod_revision", 0)), int(get("create_revision", 0)), lease, cursor)
 
 
 def key_values(response: JSON, cursor: Cursor) -> list[KeyValue]:
@@ -72,12 +83,16 @@ class Listing:
         return len(self.items)
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, init=False)
 class Event:
     key: bytes
     #: None for a deletion.
     value: bytes | None
     revision: int
+
+    def __init__(self, key: bytes, value: bytes | None, revision: int) -> None:
+        own = self.__dict__
+        own["key"], own["value"], own["revision"] = key, value, revision
 
 
 @dataclass(frozen=True)
@@ -114,7 +129,7 @@ class Put:
 
     def _message(self) -> JSON:
         lease = {"lease": self.session.lease} if self.session else {}
-        return {"request_put": {"key": _wire.encode(self.key), "value": _wire.encode(self.value), **lease}}
+        return {"request_put": {"key": _wire.encode(self.key), "value": _wire.payload(self.value), **lease}}
 
     def _encoded(self) -> bytes:
         lease = _wire.field(3, self.session.lease) if self.session else b""
@@ -193,18 +208,29 @@ class Reader(Generic[_Item]):
 
     async def next(self, timeout: float | None = None) -> _Item | None:
         """Waits for the next one, also through an outage. None if there is none within `timeout` seconds."""
+        return self._ready.popleft() if await self._fill(timeout) else None
+
+    def _next_at_once(self) -> _Item | None:
+        """What `next` returns if it needs no wait and no request. Loops try this first, because it costs less."""
+        if not self._ready:
+            return None
+        self._check_open()
+        return self._ready.popleft()
+
+    async def _fill(self, timeout: float | None) -> bool:
+        """Returns whether one is ready."""
         until = float("inf") if timeout is None else self._runtime.now() + timeout
         self._check_open()
         try:
             while not self._ready:
                 if (response := await self._stream.next(until)) is None:
-                    return None
+                    return False
                 await self._take(response)
         finally:
             # The block may have ended while the stream was resumed.
             if self._is_closed:
                 self._stream.close()
-        return self._ready.popleft()
+        return True
 
     def _check_open(self) -> float:
         if self._is_closed:
@@ -220,7 +246,7 @@ class Reader(Generic[_Item]):
         return self
 
     async def __anext__(self) -> _Item:
-        while (item := await self.next()) is None:
+        while (item := self._next_at_once() or await self.next()) is None:
             pass
         return item
 
@@ -245,10 +271,10 @@ class _Watch(Reader[Event]):
         if response.get("canceled"):
             return await self._stream.resume(_wire.watch_error(response.get("cancel_reason", "")))
         for event in response.get("events", []):
-            changed = _key_value(event["kv"], self._stream.cursor)
-            value = None if event.get("type") == "DELETE" else changed.value
-            self._ready.append(Event(changed.key, value, changed.modified))
-            self._after = changed.modified
+            changed = event["kv"]
+            value = None if event.get("type") == "DELETE" else a2b_base64(changed.get("value", ""))
+            self._after = int(changed.get("mod_revision", 0))
+            self._ready.append(Event(a2b_base64(changed.get("key", "")), value, self._after))
         if not response.get("events") and not response.get("created"):
             self._after = max(self._after, _wire.revision(response))
 
@@ -262,7 +288,7 @@ class Keys(Sessions):
         if found := holdfast.get("config/region"):
             print(found.text)
         """
-        response, cursor = await self._read_after(Cursor(), "/v3/kv/range", _wire.key_range(key, False))
+        response, cursor = await self._read_after(_NO_CURSOR, "/v3/kv/range", _wire.key_range(key, False))
         return next(iter(key_values(response, cursor)), None)
 
     async def get_prefix(self, prefix: Bytes) -> Listing:
@@ -276,11 +302,16 @@ class Keys(Sessions):
     async def _get_pages(self, prefix: Bytes, after: Cursor | None = None, revision: int = 0) -> Listing:
         request, items = {**_wire.key_range(prefix, True), "limit": _PAGE_KEYS}, list[KeyValue]()
         request.update({"revision": revision} if revision else {})
-        cursor = after or Cursor()
+        cursor, page = after or Cursor(), JSON()
+
+        def decode_page() -> None:
+            items.extend(key_values(page, cursor))
+            page.clear()
+
         while True:
             try:
                 # A healthy member may wait for memory before it rejects a large page.
-                call = Call("/v3/kv/range", request, headers=[cursor.header], silence=math.inf)
+                call = Call("/v3/kv/range", request, headers=[cursor.header], silence=math.inf, meanwhile=decode_page)
                 page = await self._cluster.call(call)
             except LimitReached as error:
                 if error._class not in ("split", "wait/memory") or request["limit"] == 1:
@@ -288,11 +319,11 @@ class Keys(Sessions):
                 request["limit"] = max(1, request["limit"] // 8)
                 continue
             cursor = cursor.after(page)
-            items += key_values(page, cursor)
             revision = request.setdefault("revision", _wire.revision(page))
             if not page.get("more"):
+                decode_page()
                 return Listing(items, revision, cursor)
-            request["key"] = _wire.encode(items[-1].key + b"\0")
+            request["key"] = _wire.encode(_wire.data(page["kvs"][-1], "key") + b"\0")
 
     async def put(
         self, key: Bytes, value: Bytes, *, session: Session | None = None, ttl: float | None = None,
@@ -412,10 +443,12 @@ class Keys(Sessions):
             await events._stream.begin()
             yield events
 
-    async def _wait_for_change(self, keys: JSON, after: Cursor, until: float, check: Check) -> Event | None:
+    async def _wait_for_change(
+        self, keys: JSON, after: Cursor, until: float, check: Check, spare: int = 0
+    ) -> Event | None:
         """Returns None when the keys may have changed, or at `until`."""
         with contextlib.closing(_Watch(self._cluster, keys, after.revision, after, check)) as events:
-            events._stream.is_optional = True
+            events._stream.is_optional, events._stream.spare = True, spare
             try:
                 return await events.next(until - self._runtime.now())
             except HistoryGone:

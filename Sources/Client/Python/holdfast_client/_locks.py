@@ -258,7 +258,7 @@ class Locks(Keys):
                 state.lacks_take_until = self._until(_fallback.RETRY_SECONDS)
 
     async def _watch_entry(self, hold: Hold, key: bytes) -> None:
-        """An operator may delete the entry."""
+        """An operator may delete the entry. The watch leaves a connection for the release, on which others wait."""
         keys, backoff = _wire.key_range(key, False), Backoff(self._runtime)
         while hold.valid:
             response = None
@@ -266,7 +266,7 @@ class Locks(Keys):
                 response, cursor = await self._read_after(Cursor(), "/v3/kv/range", keys)
                 if response.get("kvs"):
                     # The event decides, because a watch outlives a change of the password, and a new read would fail.
-                    event = await self._wait_for_change(keys, cursor, math.inf, check_of(hold))
+                    event = await self._wait_for_change(keys, cursor, math.inf, check_of(hold), spare=1)
                     if event is None or event.value is not None:
                         continue
                 return hold._lose("its entry was deleted, or its lease has ended")

@@ -167,16 +167,19 @@ class Sessions:
 
     def _check_of_reader(self) -> Check:
         """A watch or subscription may be read in a block that began after it."""
-        opened = self._check()
-        return lambda: min(opened(), self._check()())
+        holds, scope = self._holds(), SCOPE.get()
+        opened = self._check_needed(holds)
+        # It runs for each event, and these blocks cannot add a hold.
+        covered = scope if all(block.hold in holds for block in scope) else ()
+        return lambda: opened() if SCOPE.get() is covered else min(opened(), self._check()())
 
     def _check_needed(self, holds: list[Hold]) -> Check:
         def check() -> float:
             seconds = math.inf
             for hold in holds:
                 # In this order, because another thread may release it between the two.
-                if hold.valid:
-                    seconds = min(seconds, hold._valid_until() - hold._cluster.runtime.now())
+                if (left := hold._seconds_left()) > 0:
+                    seconds = min(seconds, left)
                 elif not self._is_free_of(hold):
                     hold.check()
             return seconds

@@ -28,6 +28,8 @@ class Stream:
         self.cursor = Cursor()
         #: Whether its reader can poll instead. It then leaves connections to the application's own streams.
         self.is_optional = False
+        #: The idle connections that its first attempt leaves to calls. A stream never returns the one that it takes.
+        self.spare = 0
         self._exchange: Exchange | None = None
         self._has_responded = False
         #: The response for which `begin` has waited.
@@ -86,7 +88,8 @@ class Stream:
         silence = SILENCE_SECONDS * 2 ** min(self._retries.passes, 4)
         login = await cluster.login(min(deadline, max(until, cluster.runtime.now() + silence)), self._check)
         await self._retries.choose(cluster.runtime.now() + silence)
-        exchange = await cluster.connect(self._retries, login, silence, self._check)
+        spare = self.spare if self._retries.is_first else 0
+        exchange = await cluster.connect(self._retries, login, silence, self._check, spare)
         exchange.silence = Silence(exchange.member.address, cluster.runtime.now(), exchange.member, is_wait=True)
         try:
             headers = [*self.headers, self.cursor.header]

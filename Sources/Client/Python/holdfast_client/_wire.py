@@ -1,35 +1,39 @@
 """The JSON API as bytes: HTTP/1.1 messages, fields and errors."""
 
-import base64
+import binascii
 import fnmatch
-import json
 import re
 from collections.abc import Iterable
 from typing import Any
 
-from . import errors
+from . import _json, errors
 
 #: A message of the API. It omits fields with default values, and has 64-bit numbers as strings.
 JSON = dict[str, Any]
 Bytes = str | bytes
 
 _HEAD_BYTES_MAX = 1 << 16
-# With arguments, `json.dumps` makes an encoder for each call.
-_ENCODER = json.JSONEncoder(separators=(",", ":"))
 
 
 def to_bytes(value: Bytes) -> bytes:
-    if not isinstance(value, str | bytes):
+    if isinstance(value, str):
+        return value.encode()
+    if not isinstance(value, bytes):
         raise TypeError(f"expected str or bytes, not {type(value).__name__}")
-    return value.encode() if isinstance(value, str) else value
+    return value
 
 
 def encode(value: Bytes) -> str:
-    return base64.b64encode(to_bytes(value)).decode()
+    return binascii.b2a_base64(to_bytes(value), newline=False).decode()
+
+
+def payload(value: Bytes) -> str | bytes:
+    """Like `encode`, for a field of a request that may be long. `request` then encodes it, which is faster."""
+    return content if len(content := to_bytes(value)) >= _json.LONG_BYTES else encode(content)
 
 
 def data(message: JSON, name: str) -> bytes:
-    return base64.b64decode(message.get(name, ""))
+    return binascii.a2b_base64(message.get(name, ""))
 
 
 def number(message: JSON, name: str) -> int:
@@ -117,9 +121,10 @@ def if_missing(key: Bytes) -> str:
 
 
 def request(host: str, path: str, headers: list[str], message: JSON) -> bytes:
-    body = _ENCODER.encode(message).encode()
-    lines = [f"POST {path} HTTP/1.1", f"Host: {host}", "Content-Type: application/json", f"Content-Length: {len(body)}"]
-    return "\r\n".join([*lines, *headers, "", ""]).encode() + body
+    body = _json.written(message)
+    first = f"POST {path} HTTP/1.1\r\nHost: {host}\r\nContent-Type: application/json"
+    head = "\r\n".join([first, f"Content-Length: {sum(map(len, body))}", *headers, "\r\n"])
+    return b"".join([head.encode(), *body])
 
 
 class Response:
@@ -127,20 +132,32 @@ class Response:
 
     def __init__(self) -> None:
         self.status = 0
-        self.headers: dict[str, str] = {}
         self.body = bytearray()
         self.is_complete = False
         self._input = bytearray()
         self._searched = 0
+        #: In lower case.
+        self._head = ""
+        #: Of the body; None if it comes in chunks.
+        self._length: int | None = None
+
+    @property
+    def headers(self) -> dict[str, str]:
+        fields = (field.partition(":") for field in self._head.split("\r\n")[1:])
+        return {name: value.strip() for name, _, value in fields}
+
+    def header(self, name: str) -> str:
+        """Empty if it is missing."""
+        return self._head.partition(f"\r\n{name}:")[2].partition("\r\n")[0].strip()
 
     def feed(self, received: bytes) -> None:
         self._input += received
         if not self.status and not self._take_head():
             return
-        if self.headers.get("transfer-encoding") == "chunked":
+        if self._length is None:
             while not self.is_complete and self._take_chunk():
                 pass
-        elif len(self._input) >= int(self.headers.get("content-length", 0)):
+        elif len(self._input) >= self._length:
             self.body, self.is_complete = self._input, True
 
     def _take_head(self) -> bool:
@@ -149,9 +166,10 @@ class Response:
             raise ValueError("the response is not HTTP; if the member uses TLS, use https://")
         if end < 0:
             return False
-        first, *fields = self._input[:end].decode("latin-1").lower().split("\r\n")
-        self.status = int(first[9:12])
-        self.headers = {name: value.strip() for name, _, value in (field.partition(":") for field in fields)}
+        self._head = self._input[:end].decode("latin-1").lower()
+        self.status = int(self._head[9:12])
+        if self.header("transfer-encoding") != "chunked":
+            self._length = int(self.header("content-length") or 0)
         del self._input[: end + 4]
         return True
 
@@ -187,7 +205,7 @@ class Response:
 
 
 def _object(text: bytearray) -> JSON:
-    message = json.loads(text.decode())
+    message = _json.parsed(text)
     if not isinstance(message, dict):
         raise ValueError("the response is no JSON object")
     return message

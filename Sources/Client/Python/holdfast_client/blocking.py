@@ -38,14 +38,14 @@ class Items(Generic[_Result]):
 
     def next(self, timeout: float | None = None) -> _Result | None:
         """Waits for the next one, also through an outage. None if there is none within `timeout` seconds."""
-        return run_blocking(self._reader.next(timeout))
+        return self._reader._next_at_once() or run_blocking(self._reader.next(timeout))
 
     def __iter__(self) -> "Items[_Result]":
         return self
 
     def __next__(self) -> _Result:
         try:
-            return run_blocking(self._reader.__anext__())
+            return self._reader._next_at_once() or run_blocking(self._reader.__anext__())
         except StopAsyncIteration:
             raise StopIteration from None
 
