@@ -154,6 +154,9 @@ class Runtime:
 
     start_work = spawn
 
+    def notify(self, event: object, signal: Signal) -> None:
+        """The tests' events are polled."""
+
     def close(self) -> None:
         pass
 

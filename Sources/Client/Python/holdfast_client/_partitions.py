@@ -15,7 +15,7 @@ from ._keys import Keys, _Watch
 from ._routing import PartitionTable
 from ._runtime import Backoff, Cancelled, Interrupter
 from ._scopes import work_for
-from ._stop import POLL_SECONDS, Stop
+from ._stop import POLL_SECONDS, Never, Stop
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Stopped, Unavailable
 
@@ -164,18 +164,25 @@ class _Member:
                 raise
 
         follower = self._client._runtime.spawn(follow, f"holdfast group {self._group}")
+        # The other members wait for its partitions, so it must not notice the stop only at its next poll.
+        waiter = self._client._runtime.notify(stop, self._wake)
         self._goes_on = lambda: self._session.valid and not stop.is_set()
         try:
             while not stop.is_set():
                 check()
-                if await self._wake.wait(POLL_SECONDS) and self._table:
+                if await self._wake.wait(POLL_SECONDS):
                     self._wake.clear()
-                    await self._settle(self._table, check)
+                    if stop.is_set():
+                        break
+                    if self._table:
+                        await self._settle(self._table, check)
                 await self._report()
         except Cancelled:
             await self._await_other_cancellations()
             raise
         finally:
+            if waiter:
+                waiter.cancel()
             self._goes_on = lambda: False
             self._supervise(is_leaving=True)
             try:
@@ -386,7 +393,7 @@ class Partitions(Keys):
             "knows_ranges": True,
             "process": process_label(),
         }
-        stop, backoff, check = stop or threading.Event(), Backoff(self._runtime), self._check()
+        stop, backoff, check = stop or Never(), Backoff(self._runtime), self._check()
         joined: _Member | None = None
         # Those of the last session in which the member had joined.
         errors: list[BaseException] = []

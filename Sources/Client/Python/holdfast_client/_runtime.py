@@ -81,6 +81,9 @@ class Runtime(Protocol):
     def start_work(self, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> None:
         """For the application's work, which may block where there are threads. It inherits no context variables."""
 
+    def notify(self, event: object, signal: Signal) -> Task | None:
+        """Sets the signal once an event of the application is set. None if it cannot wait for that kind."""
+
     def interrupter(self) -> Interrupter: ...
 
     def close(self) -> None:

@@ -18,6 +18,11 @@ class Stop(Protocol):
     def is_set(self) -> bool: ...
 
 
+class Never:
+    def is_set(self) -> bool:
+        return False
+
+
 def is_stopped(stop: Stop | None) -> bool:
     return stop is not None and stop.is_set()
 

@@ -16,12 +16,16 @@ import types
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Any, TypeVar
 
-from ._runtime import clock, is_ready, keep_alive
+from ._runtime import Signal, clock, is_ready, keep_alive
 from ._timer import TASK, Task, Timer, Work, start_thread, suspend
 
 _Result = TypeVar("_Result")
 # The longest wait that all systems accept.
 _WAIT_SECONDS_MAX = 86_400
+# For so long the thread of an `EventWaiter` may outlive its use.
+_WAITER_SECONDS = 1.0
+# A large buffer costs system calls of its own, so only a large response gets one.
+_RECEIVE_BYTES_MIN, _RECEIVE_BYTES_MAX = 1 << 16, 1 << 20
 _READ, _WRITE = selectors.EVENT_READ, selectors.EVENT_WRITE
 
 
@@ -85,6 +89,7 @@ class _Connection:
     def __init__(self, opened: socket.socket) -> None:
         self._socket, self._process = opened, os.getpid()
         self._look: Callable[[], float] | None = None
+        self._receive_bytes = _RECEIVE_BYTES_MIN
         opened.setblocking(False)
 
     async def connect(
@@ -111,7 +116,9 @@ class _Connection:
     async def receive(self, seconds: float) -> bytes:
         # TLS keeps no decrypted bytes back, because this reads more than a record has.
         await self._wait(_READ, until := time.monotonic() + seconds)
-        return await self._retry(functools.partial(self._socket.recv, 1 << 16), _READ, until)
+        received = await self._retry(functools.partial(self._socket.recv, self._receive_bytes), _READ, until)
+        self._receive_bytes = min(max(4 * len(received), _RECEIVE_BYTES_MIN), _RECEIVE_BYTES_MAX)
+        return received
 
     async def _retry(self, operation: Callable[[], _Result], events: int, until: float) -> _Result:
         while self._process == os.getpid():
@@ -168,6 +175,27 @@ def look_up(host: str, done: Callable[[Sequence[str] | OSError], None]) -> None:
         run()
 
 
+class EventWaiter:
+    """A thread that waits for an event of the application. No other wait can be combined with that one."""
+
+    def __init__(self, event: threading.Event, action: Callable[[], object]) -> None:
+        self._event, self._action, self._is_cancelled = event, action, False
+        # The caller polls too.
+        with contextlib.suppress(RuntimeError):
+            start_thread(self._run, "holdfast stop")
+
+    def _run(self) -> None:
+        while not self._is_cancelled:
+            if self._event.wait(_WAITER_SECONDS):
+                # An event loop may be closed by now.
+                with contextlib.suppress(RuntimeError):
+                    self._action()
+                return
+
+    def cancel(self) -> None:
+        self._is_cancelled = True
+
+
 class _Interrupter:
     """A thread cannot be stopped from outside."""
 
@@ -207,6 +235,9 @@ class ThreadRuntime:
 
     def start_work(self, work: Callable[[], Work], name: str) -> None:
         start_thread(lambda: run_blocking(work()), name)
+
+    def notify(self, event: object, signal: Signal) -> EventWaiter | None:
+        return EventWaiter(event, signal.set) if isinstance(event, threading.Event) else None
 
     def close(self) -> None:
         if timer := self._timers.get(os.getpid()):

@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import contextvars
+import functools
 import os
 import random
 import socket
@@ -18,9 +19,9 @@ from ._following import Following
 from ._groups import Groups
 from ._names import Names
 from ._queues import Queues
-from ._runtime import Cancelled, Task, clock, is_ready, keep_alive
+from ._runtime import Cancelled, Signal, Task, clock, is_ready, keep_alive
 from ._settings import Configuration, Settings
-from ._threads import ThreadRuntime, look_up, run_blocking
+from ._threads import EventWaiter, ThreadRuntime, look_up, run_blocking
 
 _BUFFER_BYTES_MAX = 1 << 20
 _CONNECT_STEPS = 5
@@ -132,7 +133,7 @@ def _finish(future: "asyncio.Future[None]") -> None:
 
 class _Connection(asyncio.Protocol):
     def __init__(self) -> None:
-        self._received, self._arrival = bytearray(), _Signal()
+        self._received, self._bytes, self._arrival = list[bytes](), 0, _Signal()
         self._has_ended = False
         self._error: Exception | None = None
 
@@ -141,8 +142,9 @@ class _Connection(asyncio.Protocol):
         keep_alive(cast(socket.socket, transport.get_extra_info("socket")))
 
     def data_received(self, data: bytes) -> None:
-        self._received += data
-        if len(self._received) > _BUFFER_BYTES_MAX:
+        self._received.append(data)
+        self._bytes += len(data)
+        if self._bytes > _BUFFER_BYTES_MAX:
             self._transport.pause_reading()
         self._arrival.set()
 
@@ -157,7 +159,7 @@ class _Connection(asyncio.Protocol):
     async def receive(self, seconds: float) -> bytes:
         if not await self._arrival.wait(seconds):
             raise TimeoutError
-        received, self._received = bytes(self._received), bytearray()
+        received, self._received, self._bytes = b"".join(self._received), [], 0
         if not self._has_ended:
             self._arrival.clear()
             if len(received) > _BUFFER_BYTES_MAX:
@@ -281,6 +283,17 @@ class _Runtime:
 
     def start_work(self, work: Callable[[], Coroutine[Any, Any, None]], name: str) -> None:
         self._start(work(), name)
+
+    def notify(self, event: object, signal: Signal) -> Task | None:
+        async def wait(own: asyncio.Event) -> None:
+            # It may belong to another loop.
+            with contextlib.suppress(RuntimeError):
+                await own.wait()
+                signal.set()
+
+        if isinstance(event, threading.Event):
+            return EventWaiter(event, functools.partial(asyncio.get_running_loop().call_soon_threadsafe, signal.set))
+        return self._start(wait(event), "holdfast stop") if isinstance(event, asyncio.Event) else None
 
     def close(self) -> None:
         pass
