@@ -116,6 +116,7 @@ PARTS = [
     Part("python-cursors", tests("python/cursors.py"), GATE,
          short=["each_event", "without_cursors", "transactions", "waits", "votes", "mutations"]),
     Part("python-services", tests("python/services.py"), GATE),
+    Part("python-costs", tests("python/costs.py"), GATE),
     Part("python-types", tests("python/typed.py"), GATE, needs=["python"]),
     Part("python-service-parts", tests("python/service_parts.py"), GATE, after=RELEASE,
          short=["transact", "campaign", "stop", "router", "feed"]),

@@ -914,6 +914,7 @@ def test_reset_of_a_consumer(lab: Lab) -> None:
     with holdfast.consume("orders", "mailer", ttl=TTL) as messages:
         expect("the first messages", [next(messages).text for _ in range(2)], ["a", "b"])
         run(*reset)
+        wait_until("a commit is due", lambda: client._runtime.clock() > messages._consumer._progress.paused_until)
         expect("a busy consumer goes back", [next(messages).text for _ in range(3)], ["a", "b", "c"])
         messages.commit()
         run(*reset)

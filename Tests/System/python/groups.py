@@ -8,6 +8,7 @@ import threading
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 import holdfast_client as client
 from holdfast_client import AsyncClient, Client, Condition, Enqueue, Message, PartitionMessages, Put, Settings
@@ -89,6 +90,33 @@ def test_group_with_boundaries(lab: Lab) -> None:
     run(*command(member, "partition", "configure", "billing", "--partitions", "2", "--boundaries", "m"))
     error = error_of(lambda: holdfast.consume_group("orders", "billing", "a", print, key=key_of, partitions=2, ttl=TTL))
     expect("its positions would fit a later group without them", error, "Conflict")
+
+
+def test_shared_commits(lab: Lab) -> None:
+    """The pause between commits does not end here, so their number is the same on every machine."""
+    _, holdfast = start(lab)
+    holdfast.publish("orders", *["a"] * 200)
+    before, errors = holdfast.put("before", ""), list[str]()
+    ended = threading.Semaphore(0)
+
+    def work(messages: PartitionMessages) -> None:
+        for message in messages:
+            if message.offset > 198:
+                break
+        errors.append(error_of(lambda: messages.commit(Put("done", ""), when=[Condition.exists("missing")])))
+        errors.append(error_of(messages.next))
+        ended.release()
+        messages.partition.stopped.wait()
+
+    with (
+        mock.patch.multiple(client._progress, _PAUSE_SECONDS=TTL, _LATE_SECONDS=TTL),
+        joined(holdfast, "one", work, key=None, partitions=2),
+    ):
+        expect("both partitions are read", [ended.acquire(timeout=DEADLINE_SECONDS) for _ in range(2)], [True] * 2)
+    expect("messages share their commits", holdfast.put("after", "") - before < 40)
+    expect("no message follows a failed commit", Counter(errors), {"Conflict": 2, "InvalidRequest": 2})
+    positions = holdfast.topic_status("orders").positions
+    expect("the end commits all but the last message of each", sorted(positions.values()), [198, 199])
 
 
 def test_commit_with_a_transaction(lab: Lab) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 # The other tests of deployed.py need packages.
 FILES = [["simulated.py"], ["cursors.py"], ["tokens.py"], ["client.py"], ["restores.py"], ["groups.py"],
-         ["queues.py"], ["services.py"], ["service_parts.py"], ["single_calls.py"],
+         ["queues.py"], ["services.py"], ["costs.py"], ["service_parts.py"], ["single_calls.py"],
          ["deployed.py", "fork", "stall", "examples", "unix"]]
 
 

@@ -38,11 +38,10 @@ class PartitionConsumer(Consuming):
             return self.partition.contains(self._key(message))
         return message.offset % self._partitions == self.partition.number
 
-    async def next(self, timeout: float | None = None) -> Message | None:
-        """Commits the messages before. None after `timeout` seconds, or once the work has to return."""
-        until = self._client._until(timeout)
-        if self._first is not None and not await self._commit(until):
-            return None
+    def _deliver(self) -> Message | None:
+        return next(iter(self._take_ready(1)), None)
+
+    async def _wait_for_next(self, until: float, has_looked: bool) -> Message | None:
         return next(iter(await self.next_batch(1, until - self._runtime.now())), None)
 
 
@@ -81,14 +80,12 @@ class Groups(Topics, Partitions):
 
         async def consume(partition: Partition) -> None:
             while not partition.stopped.is_set():
-                with (
-                    contextlib.suppress(WasReset),
-                    contextlib.closing(PartitionConsumer(self, topic, group, partition, key)) as messages,
-                ):
-                    await messages._start()
-                    await work(messages)
-                    with contextlib.suppress(*RESTARTING):
-                        await messages._commit_skipped(self._runtime.now(), is_last=True)
+                messages = PartitionConsumer(self, topic, group, partition, key)
+                with contextlib.suppress(WasReset):
+                    async with messages._running():
+                        await work(messages)
+                        with contextlib.suppress(*RESTARTING):
+                            await messages._commit_skipped(self._runtime.now(), is_last=True)
                     return
 
         path = f"{_PARTITIONS}/consume"

@@ -1,24 +1,27 @@
 """Topics: messages that all readers get in one order."""
 
 import contextlib
+import functools
 import math
 import re
+from binascii import a2b_base64
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from typing import Literal, TypeVar
 
-from . import _wire
+from . import _holds, _wire
 from ._calls import SILENCE_SECONDS, Call, Check
 from ._cluster import Cluster, log
 from ._cursors import Cursor, is_of_other_history
 from ._holds import PASSING, Hold
 from ._keys import Condition, Delete, Put, Reader
 from ._locks import HeldLock, Locks
+from ._progress import Progress
 from ._runtime import Backoff
 from ._stop import READER_POLL_SECONDS, Stop, is_stopped
 from ._transactions import AsyncTransaction, Transactions
 from ._wire import JSON, Bytes
-from .errors import Conflict, HistoryGone, InvalidRequest, LockLost, Outcome
+from .errors import Conflict, HistoryGone, HoldfastError, InvalidRequest, LockLost, Outcome
 
 _Result = TypeVar("_Result")
 _TOPICS = "/holdfast/v1/topics"
@@ -31,11 +34,15 @@ _BATCH = 3
 _START = Cursor(accepts_restore=True)
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, init=False)
 class Message:
     offset: int
     value: bytes
     revision: int
+
+    def __init__(self, offset: int, value: bytes, revision: int) -> None:
+        own = self.__dict__
+        own["offset"], own["value"], own["revision"] = offset, value, revision
 
     @property
     def text(self) -> str:
@@ -70,8 +77,8 @@ class _Subscription(Reader[Message]):
 
     async def _take(self, response: JSON) -> None:
         for message in response.get("messages", []):
-            offset = int(message["offset"])
-            self._ready.append(Message(offset, _wire.data(message, "payload"), _wire.number(message, "revision")))
+            offset, value = int(message["offset"]), a2b_base64(message.get("payload", ""))
+            self._ready.append(Message(offset, value, int(message.get("revision", 0))))
             self._offset = offset + 1
 
 
@@ -80,7 +87,7 @@ class WasReset(LockLost):
 
 
 class Consuming(_Subscription):
-    """Asking for the next message commits those before it. Asking for a batch commits nothing."""
+    """Asking for the next message marks those before it as processed. Asking for a batch does not."""
 
     def __init__(self, client: "Topics", topic: str, name: str, lock: Hold, stop: Stop | None) -> None:
         self._client, self._name, self._stop = client.under(lock), name, stop
@@ -88,7 +95,8 @@ class Consuming(_Subscription):
         # `topic reset` replaces the stored token. Commits also carry the fence of the lock, so its holder can adopt it.
         self._token, self._committed, self._delivered = lock.token, -1, 0
         self._look_at = client._until(_RESET_SECONDS)
-        #: The first message that was delivered and not committed, and whether the program commits it itself.
+        self._progress = Progress(self._runtime, name)
+        #: The first message that was delivered and not processed, and whether the program commits it itself.
         self._first: int | None = None
         self._awaits_result = False
         #: A commit with a result has begun, and has not succeeded.
@@ -96,6 +104,19 @@ class Consuming(_Subscription):
         #: The messages, bytes and seconds of other partitions after which it commits, and the same so far.
         self._backlog: tuple[float, float, float] = (1, math.inf, 0)
         self._skipped, self._skipped_bytes, self._skipped_since = 0, 0, math.inf
+
+    @contextlib.asynccontextmanager
+    async def _running(self) -> AsyncIterator[None]:
+        """However the block ends, it commits the messages after which the program has asked for another one."""
+        with contextlib.closing(self):
+            try:
+                await self._start()
+                yield
+            finally:
+                try:
+                    await self._commit_processed(self._token, self._client._until(_holds.BRIEF_SECONDS))
+                finally:
+                    self._progress.clear()
 
     async def _start(self) -> None:
         """The token is stored before the position is read, or the first commit could undo a reset."""
@@ -145,6 +166,7 @@ class Consuming(_Subscription):
         return is_reset
 
     def _clear_uncommitted(self) -> None:
+        self._progress.clear()
         self._first, self._awaits_result, self._owes_result = None, False, False
         self._skipped, self._skipped_bytes, self._skipped_since = 0, 0, math.inf
 
@@ -174,27 +196,60 @@ class Consuming(_Subscription):
         self._look_at = self._client._until(_RESET_SECONDS)
 
     async def next(self, timeout: float | None = None) -> Message | None:
-        """Commits the messages before. None after `timeout` seconds, or once the work has to return."""
+        """Marks the messages before as processed. None after `timeout` seconds, or once the work has to return."""
         self._require_result()
-        until = self._client._until(timeout)
+        until, now, progress = self._client._until(timeout), self._runtime.now, self._progress
+        self._mark_processed()
+        while not (message := self._next_at_once()) and not is_stopped(self._stop):
+            if (seconds := min(until, progress.paused_until) - now()) <= 0:
+                break
+            try:
+                await self._fill(seconds)
+            except HistoryGone as error:
+                await self._follow_reset_after(error, until)
+        if message:
+            return message
         # A commit notices a reset. A call that has nothing to commit must look for one before it delivers.
         has_looked = self._committed < self._delivered
+        if progress.offset:
+            if not await self._commit(until):
+                return None
+            # With the token of now, a late commit cannot undo a reset.
+            progress.pause(functools.partial(self._commit_processed, self._token, math.inf))
+        return await self._wait_for_next(until, has_looked)
+
+    def _next_at_once(self) -> Message | None:
+        is_paused = self._ready and self._runtime.now() < self._progress.paused_until
+        if not is_paused or self._owes_result or is_stopped(self._stop):
+            return None
+        self._check_open()
+        self._mark_processed()
+        return self._deliver()
+
+    def _mark_processed(self) -> None:
+        if self._first is not None:
+            self._first, self._progress.offset = None, self._delivered
+
+    def _deliver(self) -> Message | None:
+        message = self._ready.popleft()
+        self._first, self._delivered = message.offset, message.offset + 1
+        return message
+
+    async def _wait_for_next(self, until: float, has_looked: bool) -> Message | None:
         while await self._commit(until) and not is_stopped(self._stop):
             try:
                 seconds = min(until, self._look_at) - self._runtime.now()
-                message = await super().next(min(seconds, READER_POLL_SECONDS) if self._stop else seconds)
+                is_ready = await self._fill(min(seconds, READER_POLL_SECONDS) if self._stop else seconds)
             except HistoryGone as error:
                 if await self._follow_reset_after(error, until):
                     continue
                 break
-            if message and not has_looked:
-                self._ready.appendleft(message)
+            if is_ready and not has_looked:
                 if has_looked := await self._retry(self._follow_reset, until):
                     continue
-            elif message:
-                self._delivered, self._look_at = message.offset + 1, self._client._until(_RESET_SECONDS)
-                self._first = message.offset
-                return message
+            elif is_ready:
+                self._look_at = self._client._until(_RESET_SECONDS)
+                return self._deliver()
             elif self._runtime.now() >= self._look_at:
                 await self._look_for_reset()
             if self._runtime.now() >= until:
@@ -217,8 +272,7 @@ class Consuming(_Subscription):
             if now() >= self._look_at:
                 await self._look_for_reset()
             try:
-                if message := await super().next(min(until - now(), READER_POLL_SECONDS)):
-                    self._ready.appendleft(message)
+                await self._fill(min(until - now(), READER_POLL_SECONDS))
             except HistoryGone as error:
                 await self._follow_reset_after(error, until)
             if batch := self._take_ready(limit):
@@ -240,7 +294,9 @@ class Consuming(_Subscription):
         for _ in range(count):
             taken = self._ready.popleft()
             self._delivered, self._skipped_bytes = taken.offset + 1, self._skipped_bytes + len(taken.value)
-            self._skipped, self._skipped_since = self._skipped + 1, min(self._skipped_since, self._runtime.now())
+        if count and not self._skipped:
+            self._skipped_since = self._runtime.now()
+        self._skipped += count
         if batch:
             self._first, self._awaits_result = self._first or batch[0].offset, True
         return batch
@@ -313,7 +369,7 @@ class Consuming(_Subscription):
         return True
 
     async def __anext__(self) -> Message:
-        if (message := await self.next()) is None:
+        if (message := self._next_at_once() or await self.next()) is None:
             raise StopAsyncIteration
         return message
 
@@ -336,12 +392,24 @@ class Consuming(_Subscription):
                     return False
                 await backoff.pause(self._check())
 
-    async def _try_commit(self, deadline: float) -> None:
-        request = {"topic": self._topic, "consumer": self._name, "offset": self._delivered, "token": self._token}
+    async def _send_commit(self, offset: int, token: int, deadline: float) -> None:
+        request = {"topic": self._topic, "consumer": self._name, "offset": offset, "token": token}
         commit = await self._client._write_call(f"{_TOPICS}/commit", request)
         commit.deadline, commit.headers = deadline, [*commit.headers, self._stream.cursor.header]
+        await self._client._cluster.call(commit)
+
+    async def _commit_processed(self, token: int, deadline: float) -> None:
+        """It changes nothing in this object, so it can run beside the program. The next commit raises the errors."""
         try:
-            await self._client._cluster.call(commit)
+            if offset := self._progress.offset:
+                await self._send_commit(offset, token, deadline)
+        except HoldfastError as error:
+            report = log.info if isinstance(error, LockLost) else log.warning
+            report("consumer %s cannot commit, so its last messages may come again: %s", self._name, error.message)
+
+    async def _try_commit(self, deadline: float) -> None:
+        try:
+            await self._send_commit(self._delivered, self._token, deadline)
             self._committed = self._delivered
             self._clear_uncommitted()
         except LockLost as error:
@@ -370,7 +438,7 @@ class Topics(Locks, Transactions):
 
     async def publish(self, topic: str, *messages: Bytes, request_id: str | None = None) -> int:
         """Appends up to 1,024 messages, each exactly once. Returns the offset of the first."""
-        request = {"topic": topic, "payloads": list(map(_wire.encode, messages))}
+        request = {"topic": topic, "payloads": list(map(_wire.payload, messages))}
         return int((await self._write(f"{_TOPICS}/publish", request, request_id=request_id))["offset"])
 
     async def topic_status(self, topic: str) -> TopicStatus:
@@ -411,7 +479,8 @@ class Topics(Locks, Transactions):
                 for message in messages:
                     send_mail(message.text)
 
-        Asking for the next message commits the one before. Before you leave the block, call `messages.commit()`.
+        Asking for the next message commits the one before; those of 5 ms share a commit. For the last one,
+        call `messages.commit()` before you leave the block.
         That also takes writes, which then happen exactly once. `messages.next_batch()` returns several messages.
         Of several processes one holds the consumer's lock, and the others wait as in `lock`.
         Once `stop` is set, that wait raises Stopped, a loop over the messages commits and ends, and a batch is empty.
@@ -420,8 +489,8 @@ class Topics(Locks, Transactions):
         name = consumer.replace("%", "%25") if "%2F" in consumer or "%25" in consumer else consumer
         name = f"holdfast/consumers/{topic}/{name.replace('/', '%2F')}"
         async with self.lock(name, wait=wait, ttl=ttl, stop=stop) as lock:
-            with contextlib.closing(Consumer(self, topic, consumer, lock)) as messages:
-                await messages._start()
+            messages = Consumer(self, topic, consumer, lock)
+            async with messages._running():
                 yield messages
 
     async def _describe(self, topic: str, cursor: Cursor, deadline: float | None = None) -> tuple[JSON, Cursor]:
