@@ -11,6 +11,7 @@ import dataclasses
 import json
 import pickle
 import random
+import sys
 import threading
 from unittest import mock
 
@@ -36,7 +37,7 @@ from simulated import SEEDS, Scene
 from store import Store
 from world import Runtime, World, failure
 
-from harness import Failure, encode, expect
+from harness import ROOT, Failure, attempt, encode, expect
 from harness.checks import DEADLINE_SECONDS
 
 
@@ -365,6 +366,18 @@ def test_long_values(_):
     with mock.patch.object(json, "loads", wraps=json.loads) as step:
         found = _wire.data(response.message()["request_put"], "value")
     expect("nor read it", (found == value, len(step.call_args.args[0]) < 100), (True, True))
+
+
+def test_imports(_):
+    script = f"""
+import sys
+sys.path.insert(0, {str(ROOT / "Sources/Client/Python")!r})
+import holdfast_client
+with holdfast_client.Client("127.0.0.1:1").independent():
+    print([name for name in ["asyncio", "ssl"] if name in sys.modules], holdfast_client.AsyncClient.__name__)
+"""
+    found = attempt(sys.executable, "-S", "-c", script).stdout
+    expect("a client for threads imports neither asyncio nor ssl", found, "[] AsyncClient\n")
 
 
 def test_values_are_dataclasses(_):

@@ -12,7 +12,7 @@ import types
 from collections.abc import Callable, Coroutine, Generator
 from typing import Any
 
-from holdfast_client._runtime import Cancelled
+from holdfast_client._runtime import TaskCancelled
 
 JSON = dict[str, Any]
 Reply = Callable[[JSON], None]
@@ -69,7 +69,7 @@ class Task:
             world.after(self.runtime.paused_until - world.time, self._step)
             return
         world.current = self
-        with contextlib.suppress(StopIteration, Cancelled):
+        with contextlib.suppress(StopIteration, TaskCancelled):
             self.context.run(self.work.send, None)
 
 
@@ -107,7 +107,7 @@ class Signal:
             await _suspend()
         if task.is_cancelled:
             task.is_cancelled = False
-            raise Cancelled
+            raise TaskCancelled
         return self.is_set
 
 

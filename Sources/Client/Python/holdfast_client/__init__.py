@@ -11,6 +11,8 @@ The modules with a leading underscore are the core. It is written as coroutines 
 for sockets, time and tasks. `aio` and `_threads` each provide one. `_blocks` decides which tokens a write carries.
 """
 
+from typing import TYPE_CHECKING
+
 from ._facades import Cache, Follower, Transaction
 from ._feeds import Writes
 from ._following import AsyncCache, AsyncFollower
@@ -27,7 +29,6 @@ from ._stop import Stop
 from ._topics import Consumer, Message, TopicStatus
 from ._transactions import AsyncTransaction
 from ._wire import Bytes
-from .aio import AsyncClient
 from .blocking import Client, Items, Messages, PartitionMessages
 from .database import fence_transaction, fence_transaction_async
 from .errors import (
@@ -46,6 +47,19 @@ from .errors import (
     Unavailable,
     WrongCluster,
 )
+
+if TYPE_CHECKING:
+    from .aio import AsyncClient
+else:
+
+    def __getattr__(name: str) -> object:
+        """A program with threads need not wait for the import of asyncio."""
+        if name != "AsyncClient":
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        from .aio import AsyncClient
+
+        return AsyncClient
+
 
 __all__ = [
     "AsyncCache", "AsyncClient", "AsyncFollower", "AsyncTransaction", "Busy", "Bytes", "Cache", "Claim", "Client",

@@ -9,7 +9,7 @@ from . import _wire
 from ._calls import SILENCE_SECONDS, Call, Check
 from ._connections import STATUS, Broken, Connections, Retries, Silent, State
 from ._health import Member, Silence
-from ._runtime import Cancelled, Runtime, Signal
+from ._runtime import Runtime, Signal, cancellations
 from ._settings import Configuration
 from ._turns import Turns
 from ._wire import JSON
@@ -69,7 +69,7 @@ class Cluster(Connections):
             error.outcome = Outcome.UNKNOWN if call.may_be_applied else Outcome.NOT_APPLIED
             error.is_of_request = True
             raise
-        except Cancelled:
+        except cancellations():
             # A caller with a short timeout would otherwise never leave a member that hangs.
             if self.runtime.now() - retries.served_at > SILENCE_SECONDS:
                 retries.leave()

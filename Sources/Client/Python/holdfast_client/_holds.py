@@ -11,7 +11,7 @@ from . import _wire
 from ._blocks import Block
 from ._calls import SILENCE_SECONDS, Call, Check, seconds_left, unchecked
 from ._cluster import Cluster, log
-from ._runtime import Backoff, Cancelled, Task
+from ._runtime import Backoff, Task, cancellations
 from ._stop import POLL_SECONDS, Stop, is_stopped
 from ._wire import JSON
 from .errors import HoldfastError, LimitReached, LockLost, NotFound, PermissionDenied, Unavailable, WrongCluster
@@ -124,7 +124,7 @@ class Hold:
     async def _await_work(self) -> None:
         while self._has_work():
             # The end of `asyncio.run` waits for the work too, and the release must still follow.
-            with contextlib.suppress(Cancelled):
+            with contextlib.suppress(*cancellations()):
                 await self._cluster.runtime.signal().wait(_WORK_POLL_SECONDS)
 
     def _valid_until(self) -> float:

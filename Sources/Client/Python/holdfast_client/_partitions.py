@@ -13,7 +13,7 @@ from ._cursors import Cursor, is_of_other_history
 from ._holds import PASSING, RESTARTING, Hold, Lease, LossEvent, Session, check_of, process_label, relying_on
 from ._keys import Keys, _Watch
 from ._routing import PartitionTable
-from ._runtime import Backoff, Cancelled, Interrupter
+from ._runtime import Backoff, Interrupter, cancellations
 from ._scopes import work_for
 from ._stop import POLL_SECONDS, Never, Stop
 from ._wire import JSON, Bytes
@@ -143,7 +143,7 @@ class _Member:
 
     async def _await_other_cancellations(self) -> None:
         """After one turn of the loop `_are_all_cancelled` is right."""
-        with contextlib.suppress(Cancelled):
+        with contextlib.suppress(*cancellations()):
             await self._client._runtime.signal().wait(0)
 
     async def run(self, stop: Stop) -> None:
@@ -159,7 +159,7 @@ class _Member:
         async def follow() -> None:
             try:
                 await self._follow()
-            except Cancelled:
+            except cancellations():
                 self._are_all_cancelled = True
                 raise
 
@@ -177,7 +177,7 @@ class _Member:
                     if self._table:
                         await self._settle(self._table, check)
                 await self._report()
-        except Cancelled:
+        except cancellations():
             await self._await_other_cancellations()
             raise
         finally:
@@ -189,7 +189,7 @@ class _Member:
                 while self._has_work():
                     self._wake.clear()
                     # A task that awaits this one passes its own cancellation on.
-                    with contextlib.suppress(*([Cancelled] if self._are_all_cancelled else [])):
+                    with contextlib.suppress(*(cancellations() if self._are_all_cancelled else ())):
                         await self._wake.wait(POLL_SECONDS)
                     self._supervise(is_leaving=True)
             finally:
@@ -269,12 +269,12 @@ class _Member:
         if isinstance(error, Stopped) and partition.stopped.is_set():
             return
         earlier: BaseException | None = error
-        while isinstance(earlier, Cancelled | LockLost):
+        while earlier and isinstance(earlier, cancellations(LockLost)):
             earlier = earlier.__context__
         # An error that another has replaced is only logged, because an `except` may have been handling it.
         if isinstance(earlier, Exception):
             log.warning("the work on %s has had an error", partition.name, exc_info=earlier)
-        if isinstance(error, Cancelled):
+        if isinstance(error, cancellations()):
             if not partition.valid:
                 error = LockLost(f"{partition.name} was lost before its work ended", Outcome.UNKNOWN)
             elif partition._was_cancelled or self._are_all_cancelled:
@@ -299,7 +299,7 @@ class _Member:
                         async with self._client._inside(partition):
                             await self._work(partition)
             except BaseException as error:
-                if isinstance(error, Cancelled):
+                if isinstance(error, cancellations()):
                     await self._await_other_cancellations()
                 self._record(error, partition)
             finally:

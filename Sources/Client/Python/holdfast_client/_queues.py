@@ -15,7 +15,7 @@ from ._entries import LOCKS
 from ._holds import RESTARTING, Hold, Session, check_of, process_label
 from ._keys import Delete, Enqueue, Put
 from ._locks import _WATCH_DELAY, Locks
-from ._runtime import Backoff, Cancelled
+from ._runtime import Backoff, cancellations
 from ._stop import POLL_SECONDS, Stop, is_stopped
 from ._turns import begin_lasting, end_lasting
 from ._wire import JSON, Bytes
@@ -195,7 +195,7 @@ class _Worker:
                 raise
             await self.pause(POLL_SECONDS)
             return True
-        except (Cancelled, KeyboardInterrupt):
+        except cancellations(KeyboardInterrupt):
             # With the same request ID the call returns the item that it has taken.
             call.deadline = self.client._until(_holds.BRIEF_SECONDS)
             with contextlib.suppress(HoldfastError):
@@ -246,7 +246,7 @@ class _Worker:
         request = {**named, "action": "COMPLETE", "transaction": writes}
         try:
             response = await self._write(session, f"{_QUEUES}/finish", request)
-        except (Cancelled, KeyboardInterrupt):
+        except cancellations(KeyboardInterrupt):
             # The work is done. Only one of the two requests can succeed.
             with contextlib.suppress(HoldfastError):
                 await self._write(session, f"{_QUEUES}/finish", request, is_brief=True)

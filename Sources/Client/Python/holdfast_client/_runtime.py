@@ -1,16 +1,24 @@
 """All that the core needs from outside. Threads, asyncio and the tests' simulation each provide it."""
 
-import asyncio
 import contextlib
 import select
 import socket
-import ssl
+import sys
 import time
 from collections.abc import Callable, Coroutine, Sequence
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
-#: Raised once in a task that is cancelled, at its next wait.
-Cancelled = asyncio.CancelledError
+if TYPE_CHECKING:
+    import ssl
+
+
+class TaskCancelled(BaseException):
+    """Raised once in a task that is cancelled, at its next wait. asyncio has a class of its own for that."""
+
+
+def cancellations(*others: type[BaseException]) -> tuple[type[BaseException], ...]:
+    """The classes of all runtimes, and `others`. It does not import asyncio, which would take long."""
+    return TaskCancelled, getattr(sys.modules.get("asyncio"), "CancelledError", TaskCancelled), *others
 
 
 class Connection(Protocol):
@@ -66,7 +74,7 @@ class Runtime(Protocol):
         """Returns at once. `done` gets the IP addresses later, in any thread."""
 
     async def connect(
-        self, ip: str, port: int, tls: ssl.SSLContext | None, host: str, seconds: float, look: Callable[[], float]
+        self, ip: str, port: int, tls: "ssl.SSLContext | None", host: str, seconds: float, look: Callable[[], float]
     ) -> Connection:
         """TLS verifies `host`. `look` raises to end the wait, or returns the seconds after which to call it again."""
 

@@ -1,12 +1,12 @@
 """The scopes in which code relies on something that it holds, and the writes that carry their tokens."""
 
-import asyncio
 import contextlib
 import contextvars
 import copy
 import math
 import mmap
 import os
+import sys
 import threading
 import weakref
 from collections.abc import AsyncIterator, Iterator, Sequence
@@ -17,13 +17,15 @@ from ._calls import Call, Check, unchecked
 from ._cluster import Cluster, log
 from ._cursors import Cursor
 from ._holds import PASSING, RESTARTING, Hold, Lease, Session
-from ._runtime import Backoff, Cancelled
+from ._runtime import Backoff, cancellations
 from ._wire import JSON
 from .errors import InvalidRequest, LockLost, NotFound, Outcome
 
 #: The blocks that this context or its ancestors have entered. The block of `independent` has no hold.
 SCOPE = contextvars.ContextVar[tuple[Block[Hold | None], ...]]("holdfast_scope", default=())
 _PROBE = contextvars.ContextVar[object]("holdfast_probe")
+# asyncio is not imported, another thread is importing it, or this thread runs no loop.
+_NO_LOOP = (KeyError, AttributeError, RuntimeError)
 _TOKENS_MAX = 16
 _WAY_OUT = "write with holdfast.under(lock), or inside `with holdfast.independent()` if no lock protects the data"
 _Client = TypeVar("_Client", bound="Sessions")
@@ -58,14 +60,14 @@ _CLIENTS = _Clients()
 
 def current_caller() -> Caller:
     try:
-        return Caller(threading.current_thread(), asyncio.current_task())
-    except RuntimeError:
+        return Caller(threading.current_thread(), sys.modules["asyncio"].current_task())
+    except _NO_LOOP:
         return Caller(threading.current_thread(), None)
 
 
 def _all_tasks() -> weakref.WeakSet[object]:
-    with contextlib.suppress(RuntimeError):
-        return weakref.WeakSet(asyncio.all_tasks())
+    with contextlib.suppress(*_NO_LOOP):
+        return weakref.WeakSet(sys.modules["asyncio"].all_tasks())
     return weakref.WeakSet()
 
 
@@ -294,7 +296,7 @@ class Sessions:
             hold._listeners.append(interrupter.fire)
             hold.check()
             yield
-        except Cancelled as error:
+        except cancellations() as error:
             if not interrupter.end(error):
                 raise
             try:

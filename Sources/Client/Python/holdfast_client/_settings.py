@@ -3,10 +3,13 @@
 import contextlib
 import os
 import re
-import ssl
 import urllib.parse
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    import ssl
 
 _UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
 _ETCDCTL_NAMES = {"TIMEOUT": "COMMAND_TIMEOUT", "CERT_KEY": "KEY"}
@@ -25,7 +28,7 @@ class Certificates:
             return [(found.st_ino, found.st_ctime_ns) for found in map(os.stat, filter(os.path.isfile, self._files))]
         return []
 
-    def context(self) -> ssl.SSLContext:
+    def context(self) -> "ssl.SSLContext":
         if (stamps := self._stamps()) != self._loaded:
             with contextlib.suppress(ValueError):
                 self._context, self._loaded = _tls(*self._files, self._skips_verification), stamps
@@ -130,7 +133,10 @@ def _endpoint(url: str, tls: Certificates | None) -> Endpoint:
     raise ValueError(f"endpoint {url!r}: use HOST:PORT, http://HOST:PORT or https://HOST:PORT")
 
 
-def _tls(authorities: str, certificate: str, key: str, skips_verification: bool) -> ssl.SSLContext:
+def _tls(authorities: str, certificate: str, key: str, skips_verification: bool) -> "ssl.SSLContext":
+    # It takes long to import, so only a client with TLS does that.
+    import ssl
+
     try:
         context = ssl.create_default_context(cafile=authorities or None)
         if certificate:

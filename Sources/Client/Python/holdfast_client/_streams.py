@@ -9,7 +9,7 @@ from ._cluster import Cluster, log
 from ._connections import Exchange, Retries
 from ._cursors import Cursor
 from ._health import Silence
-from ._runtime import Cancelled
+from ._runtime import cancellations
 from ._turns import begin_lasting
 from ._wire import JSON
 from .errors import HoldfastError, Unavailable, WrongCluster
@@ -49,7 +49,7 @@ class Stream:
                 return first or await self._receive(self._exchange or await self._open(until), until)
             except (HoldfastError, ValueError) as error:
                 await self.resume(error if isinstance(error, HoldfastError) else Unavailable(str(error)))
-            except Cancelled:
+            except cancellations():
                 self._leave_if_silent()
                 raise
             if cluster.runtime.now() >= until:

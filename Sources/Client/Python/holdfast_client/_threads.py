@@ -8,16 +8,18 @@ import os
 import random
 import selectors
 import socket
-import ssl
 import sys
 import threading
 import time
 import types
 from collections.abc import Awaitable, Callable, Sequence
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._runtime import Signal, clock, is_ready, keep_alive
 from ._timer import TASK, Task, Timer, Work, start_thread, suspend
+
+if TYPE_CHECKING:
+    import ssl
 
 _Result = TypeVar("_Result")
 # The longest wait that all systems accept.
@@ -90,10 +92,12 @@ class _Connection:
         self._socket, self._process = opened, os.getpid()
         self._look: Callable[[], float] | None = None
         self._receive_bytes = _RECEIVE_BYTES_MIN
+        #: The errors with which TLS asks for a wait.
+        self._wants: dict[type[OSError], int] = {}
         opened.setblocking(False)
 
     async def connect(
-        self, address: Any, host: str, tls: ssl.SSLContext | None, seconds: float, look: Callable[[], float]
+        self, address: Any, host: str, tls: "ssl.SSLContext | None", seconds: float, look: Callable[[], float]
     ) -> None:
         self._look = look
         with contextlib.suppress(BlockingIOError):
@@ -104,6 +108,9 @@ class _Connection:
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         keep_alive(self._socket)
         if tls:
+            import ssl
+
+            self._wants = {ssl.SSLWantReadError: _READ, ssl.SSLWantWriteError: _WRITE}
             self._socket = secure = tls.wrap_socket(self._socket, server_hostname=host, do_handshake_on_connect=False)
             await self._retry(secure.do_handshake, _READ, time.monotonic() + seconds)
         self._look = None
@@ -126,10 +133,8 @@ class _Connection:
                 return operation()
             except BlockingIOError:
                 needed = events
-            except ssl.SSLWantReadError:
-                needed = _READ
-            except ssl.SSLWantWriteError:
-                needed = _WRITE
+            except tuple(self._wants) as error:
+                needed = self._wants[type(error)]
             await self._wait(needed, until)
         raise OSError(errno.ENOTCONN, "it belongs to the process before the fork")
 
@@ -220,7 +225,7 @@ class ThreadRuntime:
         self._timers: dict[int, Timer] = {}
 
     async def connect(
-        self, ip: str, port: int, tls: ssl.SSLContext | None, host: str, seconds: float, look: Callable[[], float]
+        self, ip: str, port: int, tls: "ssl.SSLContext | None", host: str, seconds: float, look: Callable[[], float]
     ) -> _Connection:
         family, kind, _, _, address = socket.getaddrinfo(ip, port, 0, socket.SOCK_STREAM, 0, socket.AI_NUMERICHOST)[0]
         with contextlib.ExitStack() as unless_connected:

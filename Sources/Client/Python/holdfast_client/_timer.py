@@ -20,7 +20,7 @@ import types
 from collections.abc import Callable, Coroutine, Generator
 from typing import Any
 
-from ._runtime import Cancelled
+from ._runtime import TaskCancelled
 
 Work = Coroutine[Any, Any, None]
 #: What a task waits for: a time of `time.monotonic`, and a socket with the events of `selectors`.
@@ -171,7 +171,7 @@ class Timer:
                 selector.unregister(connection)
             if task.is_cancelled:
                 task.is_cancelled = False
-                task.wait = context.run(work.throw, Cancelled())
+                task.wait = context.run(work.throw, TaskCancelled())
             else:
                 task.wait = context.run(work.send, None)
             until, connection, events = task.wait
@@ -181,5 +181,5 @@ class Timer:
                 heapq.heappush(self._deadlines, (until, next(self._numbers), task))
         except BaseException as error:
             del self._begun[task]
-            if not isinstance(error, StopIteration | Cancelled):
+            if not isinstance(error, StopIteration | TaskCancelled):
                 logging.getLogger("holdfast_client").exception("the task %s has failed", task.name)

@@ -14,12 +14,8 @@ from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, cast
 
 from ._cluster import Cluster, log
-from ._feeds import Feeds
-from ._following import Following
-from ._groups import Groups
-from ._names import Names
-from ._queues import Queues
-from ._runtime import Cancelled, Signal, Task, clock, is_ready, keep_alive
+from ._core import Core
+from ._runtime import Signal, Task, clock, is_ready, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import EventWaiter, ThreadRuntime, look_up, run_blocking
 
@@ -27,14 +23,6 @@ _BUFFER_BYTES_MAX = 1 << 20
 _CONNECT_STEPS = 5
 # How often a renewal that waits for a loop looks whether that is closed.
 _CLOSED_POLL_SECONDS = 1.0
-
-
-class Core(Groups, Queues, Names, Feeds, Following):
-    """All operations, on any runtime."""
-
-    async def close(self) -> None:
-        """Closes idle connections, and frees the client's request IDs in the cluster."""
-        await self._cluster.close()
 
 
 class AsyncClient(Core):
@@ -185,7 +173,7 @@ _OWN = "cancelled by holdfast_client"
 def _has_earlier_cause(error: BaseException | None) -> bool:
     """Whether the client's cancellation has interrupted the cleanup after another one."""
     messages = []
-    while isinstance(error, Cancelled):
+    while isinstance(error, asyncio.CancelledError):
         messages.append(error.args)
         error = error.__context__
     return (_OWN,) in messages and messages[-1] != (_OWN,)

@@ -9,6 +9,7 @@ from collections.abc import Awaitable, Callable, Iterator, Sequence
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from ._cluster import Cluster
+from ._core import Core
 from ._facades import Cache, Follower, Transaction
 from ._feeds import Writes
 from ._groups import KeyOfMessage, PartitionConsumer
@@ -23,7 +24,6 @@ from ._stop import Stop
 from ._threads import ThreadRuntime, run_blocking
 from ._topics import Consumer, Consuming, Message
 from ._wire import Bytes
-from .aio import Core
 
 _Arguments = ParamSpec("_Arguments")
 _Inner = TypeVar("_Inner")
