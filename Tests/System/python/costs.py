@@ -351,11 +351,10 @@ def test_long_values(_):
         for seed in range(100 * len(SEEDS)):
             chance = random.Random(seed)
             message = {"all": tree(4)}
-            text = json.dumps(message, separators=chance.choice([(",", ":"), None]), ensure_ascii=seed % 2).encode()
             values = [chance.randbytes(chance.randrange(40)) for _ in range(3)]
             request = {"values": list(map(_wire.payload, values)), **message}
             expected = {"values": [base64.b64encode(value).decode() for value in values], **message}
-            if _json.parsed(bytearray(text)) != message or json.loads(b"".join(_json.written(request))) != expected:
+            if json.loads(b"".join(_json.written(request))) != expected:
                 raise Failure(f"seed {seed}: the result differs from that of `json`")
 
     value, response = bytes(100_000), _wire.Response()
@@ -363,9 +362,7 @@ def test_long_values(_):
         body = _wire.request("", "", [], _keys.Put("key", value)._message()).partition(b"\r\n\r\n")[2]
     expect("`json` does not write a long value", max(len(call.args[0]) for call in step.call_args_list) < 100)
     response.feed(b"HTTP/1.1 200 OK\r\ncontent-LENGTH: %d\r\n\r\n%s" % (len(body), body))
-    with mock.patch.object(json, "loads", wraps=json.loads) as step:
-        found = _wire.data(response.message()["request_put"], "value")
-    expect("nor read it", (found == value, len(step.call_args.args[0]) < 100), (True, True))
+    expect("the value", _wire.data(response.message()["request_put"], "value") == value)
 
 
 def test_imports(_):

@@ -1,11 +1,10 @@
-"""JSON with long strings. `json` takes longer to look at each of their characters than the network to carry them."""
+"""Requests with long values. `json` takes longer to look at each of their characters than the network to carry them."""
 
 import binascii
 import json
 import os
-from typing import Any
 
-#: From this size on, a value or a string bypasses `json`.
+#: From this size on, a value bypasses `json`.
 LONG_BYTES = 1 << 13
 # Stands for a long value. It is never sent, so no text of the application has it.
 _GAP = os.urandom(16).hex()
@@ -25,22 +24,3 @@ def written(message: object) -> list[bytes]:
     if not values:
         return [text]
     return [part for pair in zip(text.split(_GAP.encode()), [*values, b""], strict=True) for part in pair]
-
-
-def parsed(text: bytearray) -> Any:
-    """Raises ValueError. The API has no NaN outside strings, so that stands for each long string of a field."""
-    rest, strings, done = list[bytearray](), list[str](), 0
-    for at in range(LONG_BYTES, len(text), LONG_BYTES):
-        if at < done:
-            continue
-        start, end = text.rfind(b'"', at - LONG_BYTES, at) + 1, text.find(b'"', at, at + LONG_BYTES)
-        if end >= 0 or not text.endswith(b'":"', done, start):
-            continue
-        if (end := text.find(b'"', at)) >= 0 and text.find(b"\\", start, end) < 0:
-            rest.append(text[done : start - 1])
-            strings.append(str(memoryview(text)[start:end], "utf-8"))
-            done = end + 1
-    if not strings:
-        return json.loads(text.decode())
-    strings.reverse()
-    return json.loads(b"NaN".join([*rest, text[done:]]).decode(), parse_constant=lambda _: strings.pop())

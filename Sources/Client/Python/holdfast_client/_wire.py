@@ -2,6 +2,7 @@
 
 import binascii
 import fnmatch
+import json
 import re
 from collections.abc import Iterable
 from typing import Any
@@ -205,7 +206,7 @@ class Response:
 
 
 def _object(text: bytearray) -> JSON:
-    message = _json.parsed(text)
+    message = json.loads(text.decode())
     if not isinstance(message, dict):
         raise ValueError("the response is no JSON object")
     return message
