@@ -160,6 +160,7 @@ PARTS = [
          short=["moments", "schedule", "full_disk"]),
     Part("encrypted-backups", tests("operations/encrypted_backups.py"), GATE, after=RELEASE, needs=["age"],
          full_size_needs=["rclone", "minio"], short=["age_reads", "change_of_keys", "misses"]),
+    Part("undo", tests("operations/undo.py"), GATE, after=RELEASE, needs=["age"], short=["few_keys", "time", "import"]),
     Part("certificates", tests("operations/certificates.py"), GATE, after=RELEASE, needs=["age", "openssl", "ip"]),
     Part("leaks", tests("operations/leaks.py"), after=RELEASE),
     Part("founding", tests("operations/founding.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),

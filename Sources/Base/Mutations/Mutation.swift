@@ -470,6 +470,12 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case stallsCheckNoPermission = 913
     case digestHasItemIDs = 914
     case markLacksProcess = 915
+    case undoComparesNoRevision = 920
+    case undoIgnoresSeenRevision = 921
+    case undoRevivesLeasedKeys = 922
+    case undoDeletesUnasked = 923
+    case importAcceptsTruncatedFile = 924
+    case timeIncludesLaterWrites = 925
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -28,6 +28,7 @@ package struct ProgramCommands: Sendable {
                 program: "gateway", ["start|help"], "forward client connections to the members, as `etcd gateway`",
                 help: { ForwardingProgram.usage }, run: { arguments, _ in ForwardingProgram.run(arguments: arguments) }),
             SnapshotCommands.group(hasEtcdDefaults: etcdTool != nil),
+            UndoFromBackup.entry,
             CommandEntry(local: "version", [], "print the version of this program, its commit and its formats") { _ in
                 VersionCommand(etcdTool: etcdTool)
             },

@@ -11,6 +11,14 @@
                 Row(
                     "`snapshot restore --keep-revisions` accepts a backup that lacks later writes",
                     whole: "restore-steps", seeds: 40)
+            case .undoComparesNoRevision: Row("`undo` overwrites newer writes", whole: "undo-steps", seeds: 8)
+            case .undoIgnoresSeenRevision:
+                Row("`undo` overwrites what was written after its preview", whole: "undo-steps", seeds: 8)
+            case .undoRevivesLeasedKeys: Row("`undo` puts back a key that had a lease", whole: "undo-steps", seeds: 8)
+            case .undoDeletesUnasked: Row("`undo` deletes extra keys unasked", whole: "undo-steps", seeds: 12)
+            case .importAcceptsTruncatedFile: Row("`import` accepts a truncated file", whole: "undo-steps", seeds: 20)
+            case .timeIncludesLaterWrites:
+                Row("the revision of a time has later writes", whole: "undo-steps", seeds: 20)
             case .takeoverIsAlwaysForced:
                 Row("`mirror takeover` takes over from a first site that responds", whole: "mirror-steps", seeds: 40)
             case .relayWaitEndsEarly:

@@ -278,7 +278,7 @@ extension CommandRunner {
 
 extension AgeIdentity {
     /// Writes its file.
-    fileprivate func flags() throws -> [String] {
+    func flags() throws -> [String] {
         try Directory.open("/").open("identity", .create).write(Array(fileText.utf8), at: 0)
         return ["--identity=/identity"]
     }

@@ -14,6 +14,10 @@ enum OperatorCommands {
             "mark-compacted",
             "initial-memory-map-size", "wal-dir", "identity", "config-file",
         ],
+        "history": ["prefix", "limit"],
+        "undo": ["to-revision", "to-time", "from", "identity", "yes", "seen-revision", "delete-extra"],
+        "export": [],
+        "import": ["yes", "seen-revision", "delete-extra"],
         "make-mirror": [
             "prefix", "rev", "reset", "name", "max-txn-ops", "dest-prefix", "no-dest-prefix", "allow-no-auth",
         ] + destination,

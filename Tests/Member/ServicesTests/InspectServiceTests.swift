@@ -14,14 +14,14 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
     private var times = RevisionTimes()
     private var principal: Principal?
 
-    init() { times.note(.initial, writtenBy: 0, now: 0, unixNanoseconds: 0) }
+    init() { times.record(.initial, unixMilliseconds: 0) }
 
     /// Entry N is applied at second N, of cluster time and since 1970.
     private mutating func add(_ commands: Command...) {
         for command in commands {
             let now = (state.appliedIndex + 1) * 1_000_000_000
             _ = state.apply(index: state.appliedIndex + 1, term: 1, stamp: now, payload: command.encode()[...])
-            times.note(state.revision, writtenBy: now, now: now, unixNanoseconds: now)
+            times.record(state.revision, unixMilliseconds: now / 1_000_000)
         }
     }
 
@@ -164,6 +164,29 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
         #expect(try history("k") == [254, -253] + (151...251).reversed() && history("j") == [-253, 2])
     }
 
+    @Test mutating func `deletions and changes are listed in pages, until they are compacted`() throws {
+        let keys = (10_000..<20_100).map { "a/\($0)" }
+        add(.transaction(Transaction(success: keys.map { .put(PutOperation(key: bytes($0), value: [])) })))
+        put(["b"])
+        add(.deleteRange(DeleteRangeOperation(.all)))
+        func deleted() throws -> [[UInt8]] {
+            try all("a/100") { ($0.deletedKeys($1).entries, $0.deletedKeys($1).next) }.map(\.key)
+        }
+        func changes(_ prefix: String) throws -> [ListedRevision] {
+            try all(prefix) { ($0.changes($1).revisions, $0.changes($1).next) }
+        }
+        let rows = try changes("a/")
+        #expect(rows.map(\.revision) == [4, 4, 2, 2] && rows.map(\.unixSeconds) == [3, 3, 1, 1])
+        #expect(rows.reduce(0) { $0 + $1.puts } == 10_100 && rows.reduce(0) { $0 + $1.deletions } == 10_100)
+        #expect(try deleted() == keys.prefix(100).map(bytes) && rows[0].deletedKeys == keys.prefix(5).map(bytes))
+        let uncompacted = state
+        add(.compact(Compaction(revision: Revision(4))))
+        #expect(try changes("").isEmpty && all { ($0.deletedKeys($1).entries, []) }.isEmpty)
+        state = uncompacted
+        logIn(reading: [KeyRange(key: bytes("b"))])
+        #expect(try deleted().isEmpty && changes("").map { $0.puts + $0.deletions } == [1, 1])
+    }
+
     @Test mutating func `a holder holds since the one before it left`() throws {
         grant(1...3)
         for lease: Int64 in 1...3 {
@@ -186,21 +209,5 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
         let found = try locks()
         #expect(found.count == 174 + 130 && Set(found.map { $0.name + [$0.etcd ? 1 : 0] }).count == found.count)
         #expect(try all { ($0.leases($1).leases, $0.leases($1).next) }.map(\.id).sorted() == Array(1...260))
-    }
-
-    @Test func `times of revisions stay close in bounded memory, and are unknown after a gap`() {
-        var times = RevisionTimes()
-        for second: UInt64 in 1...50_000 {
-            let now = second * 1_000_000_000
-            times.note(Revision(Int64(second)), writtenBy: now, now: now, unixNanoseconds: now)
-        }
-        #expect(times.count < RevisionTimes.marksMax && times[Revision(1)] == 0)
-        for second in stride(from: UInt64(2), through: 50_000, by: 97) {
-            #expect((second...(second + (50_000 - second) / 100)).contains(times[Revision(Int64(second))]))
-        }
-        times.note(
-            Revision(60_000), writtenBy: 59_000_000_000_000, now: 60_000_000_000_000,
-            unixNanoseconds: 60_000_000_000_000)
-        #expect(times[Revision(55_000)] == 0 && times[Revision(50_000)] == 50_000)
     }
 }

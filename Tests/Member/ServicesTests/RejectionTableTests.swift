@@ -113,7 +113,7 @@ import Testing
             case .cutOff:
                 probes.union(local).union([
                     .watch, .snapshot, .quotasList, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases,
-                    .inspectGroups, .inspectQueues, .inspectMessages,
+                    .inspectGroups, .inspectQueues, .inspectMessages, .inspectChanges, .inspectRevision,
                 ])
             case .none, .storeQuota, .memoryLimit, .tenantQuota, .rate, .noPermission, .expiredToken, .noSpace,
                 .corruptCluster, .migrationTarget, .mirrorTarget, .learner, .lowFeatureLevel, .staleFencingToken,

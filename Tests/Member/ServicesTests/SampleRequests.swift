@@ -175,6 +175,7 @@ enum SampleRequests {
         .operationsOpen: "{}", .operationsTime: "{}", .uniqueNamespaces: "{}", .migrationStatus: "{}",
         .migrationDigest: "{}", .migrationRules: "{}", .upgradeStatus: "{}", .upgradeFinish: "{}",
         .inspectCluster: "{}", .inspectKeys: "{}", .inspectLocks: "{}", .inspectLeases: "{}", .inspectGroups: "{}",
+        .inspectChanges: "{}", .inspectRevision: "{}",
         .inspectQueues: "{}", .auditRanges: "{}", .auditRead: "{}", .quotasList: "{}", .healthCheck: "{}",
         .healthWatch: "{}",
     ]

@@ -20,7 +20,7 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
     init() {
         add(.raiseFeatureLevel(Feature.oneLock.level))
         for lease: Int64 in 1...3 { add(.grantLease(LeaseID(lease), TimeToLive(seconds: 9_000))) }
-        times.note(state.revision, writtenBy: 0, now: 0, unixNanoseconds: 0)
+        times.record(state.revision, unixMilliseconds: 0)
     }
 
     private mutating func add(_ commands: Command...) {
@@ -49,7 +49,7 @@ private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
 
     private mutating func wait(seconds: Int, steps: Int = StallTracker.stepsMax) {
         for _ in 0..<seconds {
-            times.note(state.revision, writtenBy: now, now: now, unixNanoseconds: now)
+            times.record(state.revision, unixMilliseconds: now / 1_000_000)
             tracker.advance(on: state, at: now, steps: steps)
             now += Self.second
         }

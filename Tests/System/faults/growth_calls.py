@@ -47,6 +47,8 @@ def keys(bench: Bench, count: int) -> None:
         bench.user.follow("Watch/Watch", {"create_request": {**everything, "start_revision": 1}}, b'"kv"', count)
     bench.measure("Inspect/Keys by folder", CONSTANT, times=OFTEN)
     bench.measure("Inspect/Keys of a folder", CONSTANT, {"name": encode("k/")}, times=OFTEN)
+    bench.measure("Inspect/Changes", LINEAR, {"name": encode("k/")})
+    bench.measure("Inspect/Revision", CONSTANT, times=OFTEN)
     for method in ["Inspect/Locks", "Inspect/Queues", "Inspect/Cluster", "Maintenance/Status", "Maintenance/Alarm",
                    "Cluster/MemberList", "Upgrade/Status", "Migration/Status", "Operations/Time"]:
         bench.measure(method, CONSTANT, times=OFTEN)

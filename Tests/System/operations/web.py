@@ -122,6 +122,14 @@ def check_keys(page, member):
     page.press("Enter")
     page.wait_for("txet")
     expect("the keyboard is enough, and an update keeps what was typed", page.evaluate("location.hash"), "#keys?prefix=config/%ff")
+    before = member.put(b"gone \xff/" + MARKUP.encode())
+    member.call("kv/deleterange", key=encode("gone"), range_end=encode("gonf"))
+    page.evaluate("location.hash = '#keys?prefix=gone%20%ff/'")
+    page.wait_for("No key that you may read")
+    page.click("Deleted keys")
+    look(page, "deleted", MARKUP, "holdfast undo --hex 676f6e6520ff2f --to-revision ")
+    shown = page.evaluate("document.querySelector('.remedy code').textContent")
+    expect("the command names a revision that has the key", int(shown.split()[-1]) >= before)
 
 
 def check_registries(page, member, holdfast):

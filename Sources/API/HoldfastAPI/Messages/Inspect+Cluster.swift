@@ -28,13 +28,18 @@ public struct InspectRequest: DescribedMessage {
     public var flat = false
     /// For all but Cluster: the response includes every write that was acknowledged before. It needs a leader.
     public var linearizable = false
+    /// For Keys: the deleted keys below the prefix that can still be put back, without folders.
+    public var deleted = false
+    /// For Revision: the time.
+    public var unixMilliseconds: UInt64 = 0
 
     public init() {}
 
     public static let name = "holdfast.v1.InspectRequest"
     public static let fields: MessageFields<Self> = [
         .bytes(1, "name", \.name), .bytes(2, "from", \.from), .bool(3, "exact", \.exact), .bool(4, "flat", \.flat),
-        .bool(5, "linearizable", \.linearizable),
+        .bool(5, "linearizable", \.linearizable), .bool(6, "deleted", \.deleted),
+        .uint64(7, "unix_milliseconds", \.unixMilliseconds),
     ]
 }
 

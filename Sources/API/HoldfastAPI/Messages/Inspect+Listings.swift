@@ -40,7 +40,7 @@ public struct ListedVersion: DescribedMessage {
     public var valueBytes: UInt64 = 0
     /// Up to 120 bytes; of the registry journal, 1,024.
     public var valueStart: [UInt8] = []
-    /// When the version was written; 0 if this member does not know.
+    /// When the version was written; 0 if that is not known.
     public var unixSeconds: UInt64 = 0
 
     public init() {}
@@ -279,7 +279,7 @@ public struct ListedMessage: DescribedMessage {
 extension AnyMethod {
     static let ofInspect: [AnyMethod] = [
         .inspectCluster, .inspectKeys, .inspectHistory, .inspectLocks, .inspectLeases, .inspectGroups, .inspectQueues,
-        .inspectMessages,
+        .inspectMessages, .inspectChanges, .inspectRevision,
     ]
 
     public static let inspectCluster = Method<InspectRequest, ClusterOverview>(

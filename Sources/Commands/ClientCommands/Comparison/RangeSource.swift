@@ -32,7 +32,7 @@ struct ClusterRange: RangeSource {
     private let revision: Revision?
     /// The ranges that have not been read, in ascending order.
     private var rest: [KeyRange]
-    private var size = PageSize(keys: 16, keysMax: 4_096, bytes: 1 << 20)
+    private var size = PageSize(keys: 16, keysMax: 16_384, bytes: 2 << 20)
 
     /// - Parameters:
     ///   - ranges: in ascending order, without overlaps.

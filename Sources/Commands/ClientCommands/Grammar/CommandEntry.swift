@@ -41,6 +41,8 @@ package struct CommandEntry: Sendable {
     package let flags: [any FlagDescription]
     let examples: [Example]
     let content: Content
+    /// For a command that the program adds to the table: help lists it beside `history`.
+    var isAboutUndo = false
     /// Variables of the common flags that this command does not read.
     var ignoredVariables: Set<String> = []
     /// Changes the common flags before they are parsed, for a command in which they have other defaults or forms.

@@ -26,6 +26,20 @@ package enum CommandParsers {
         (try? TransactionScript(text, ClientOptions()))?.request.encoded()
     }
 
+    /// Parses a file of `export` in pieces of this size. Returns the number of its keys; nil if it is invalid.
+    package static func exportedKeys(in bytes: [UInt8], pieceBytes: Int) -> Int? {
+        var parser = ExportParser()
+        do {
+            for start in stride(from: 0, to: bytes.count, by: pieceBytes) {
+                _ = try parser.add(Array(bytes[start...].prefix(pieceBytes)))
+            }
+            try parser.finish()
+            return parser.keys
+        } catch {
+            return nil
+        }
+    }
+
     /// Whether each notation parses its own output to the same bytes.
     package static func notationsAreReversible(_ bytes: [UInt8]) -> Bool {
         [ByteNotation.hex, .base64].allSatisfy { notation in

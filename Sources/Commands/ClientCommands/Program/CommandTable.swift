@@ -16,6 +16,10 @@ struct CommandTable: Sendable {
                 ]
             ),
             (
+                "History and undo",
+                [HistoryCommand.entry] + others.filter(\.isAboutUndo) + [ExportCommand.entry, ImportCommand.entry]
+            ),
+            (
                 "Watches and coordination",
                 [
                     WatchCommand.entry, LockCommand.entry, ElectCommand.entry, LeaseCommands.entry, FeedCommands.group,
@@ -43,7 +47,7 @@ struct CommandTable: Sendable {
                     AuditCommand.entry, QuotaCommands.group,
                 ]
             ),
-            ("Program", others + [CompletionCommand.entry { CommandTable(others: others) }]),
+            ("Program", others.filter { !$0.isAboutUndo } + [CompletionCommand.entry { CommandTable(others: others) }]),
         ]
     }
 }

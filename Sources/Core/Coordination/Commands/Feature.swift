@@ -16,6 +16,8 @@ public enum Feature: CaseIterable, Sendable {
     case deadlines
     /// A ``KeyCommand`` adds to a number, or puts a key with a lease of its own.
     case keyCommands
+    /// The ``RevisionTimes`` are part of the state, and of its snapshots.
+    case revisionTimes
     /// The text of a named request ID identifies its request. It needs no expiry, and a repetition may have another one.
     case requestIDsByText
     /// Changes of users, roles, quotas, alarms and members carry their fencing tokens into the log, or to the leader.
@@ -48,7 +50,7 @@ public enum Feature: CaseIterable, Sendable {
     public var level: UInt32 {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
-            .keyCommands, .requestIDsByText, .longMarks,
+            .keyCommands, .requestIDsByText, .longMarks, .revisionTimes,
             .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion,
             .newCopyBesideOld, .defaultRetention, .accessRecord:
             7

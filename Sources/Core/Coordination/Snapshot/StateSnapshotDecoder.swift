@@ -30,6 +30,7 @@ public struct StateSnapshotDecoder: Sendable {
     private var operations: ClientRequestTable?
     @Indirect private var migration: Migration?
     private var history: ClusterHistory?
+    private var revisionTimes: RevisionTimes?
     private var quotas: QuotaTable?
     private var audit: AuditLog?
     @Indirect private var store = SnapshotDecoder()
@@ -108,6 +109,7 @@ public struct StateSnapshotDecoder: Sendable {
                 alarms: alarms ?? AlarmTable())
             decoded.migration = migration
             if let history { decoded.history = history }
+            if let revisionTimes { decoded.revisionTimes = revisionTimes }
             decoded.buildIndexes()
             quotas?.recount(in: view)
             if let quotas { decoded.quotas = quotas }
@@ -215,6 +217,7 @@ public struct StateSnapshotDecoder: Sendable {
         case .auth where auth == nil: auth = try AuthStore(&reader)
         case .migration where migration == nil: migration = try Migration(&reader)
         case .history where history == nil: history = try ClusterHistory(&reader)
+        case .revisionTimes where revisionTimes == nil: revisionTimes = try RevisionTimes(&reader)
         case .quotas where quotas == nil: quotas = try QuotaTable(&reader)
         case .audit where audit == nil: audit = try AuditLog(settings: &reader)
         case .auditRecords where audit != nil: try audit?.readRecords(&reader)
@@ -228,7 +231,7 @@ public struct StateSnapshotDecoder: Sendable {
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
             .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .history, .accessAudit,
-            .end:
+            .revisionTimes, .end:
             throw CommandReader.Malformed()
         }
         guard reader.cursor.isAtEnd, place?.appliedIndex ?? 0 <= StateSnapshotFormat.indexMax else {

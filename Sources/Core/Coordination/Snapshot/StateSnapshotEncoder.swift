@@ -44,6 +44,9 @@ public struct StateSnapshotEncoder: Sendable {
         if !state.auth.isPristine { head.append(section: .auth, state.auth.encode()) }
         if let migration = state.migration { head.append(section: .migration, migration.encode()) }
         if !state.history.isPristine { head.append(section: .history, state.history.encode()) }
+        if state.allows(.revisionTimes), state.revisionTimes.count > 0 {
+            head.append(section: .revisionTimes, state.revisionTimes.encode())
+        }
         if !state.quotas.isEmpty { head.append(section: .quotas, state.quotas.encode()) }
         audit = state.audit
         if !audit.isPristine { head.append(section: .audit, audit.encodeSettings()) }

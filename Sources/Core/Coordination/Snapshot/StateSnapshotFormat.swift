@@ -22,6 +22,7 @@
 ///     removed names: last expiry · hash of each (8 bytes each, ascending)     absent if there is none; from feature level 5
 ///     audit losses: for each range, the time of the newest record that was deleted early, or 0 (varints)     the same
 ///     history: see ``ClusterHistory``     absent before the first ``TimeOfDay`` or restore; from feature level 5
+///     revision times: see ``RevisionTimes``     absent before the first ``TimeOfDay``; from feature level 7
 ///     access audit: the ``WriteRecord``s of changes of access, each with its length     absent if there is none; from feature level 7
 ///
 /// Later releases add further sections. A release rejects a snapshot with a tag that it does not know:
@@ -49,6 +50,7 @@ enum StateSnapshotFormat {
         case auditLosses = 23
         case history = 24
         case accessAudit = 25
+        case revisionTimes = 28
     }
 
     /// The maximum applied index that a decoder accepts, so that counting on from it does not overflow.

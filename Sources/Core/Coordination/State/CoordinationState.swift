@@ -41,6 +41,7 @@ public struct CoordinationState: Sendable {
     /// Whether the cluster is the target of an unfinished migration, and serves no clients.
     public private(set) var isMigrating = false
     public internal(set) var history = ClusterHistory()
+    public internal(set) var revisionTimes = RevisionTimes()
     public internal(set) var lockTable = LockTable()
     var deadlines = DeadlineIndex()
     public var registryBounds = RegistryBounds()
@@ -228,6 +229,8 @@ public struct CoordinationState: Sendable {
             members.publish(attributes)
             return finish(.publish, at: place, about: payload)
         case .raiseFeatureLevel(let level):
+            // What each member has recorded so far depends on when it was started.
+            if !allows(.revisionTimes), level >= Feature.revisionTimes.level { revisionTimes = RevisionTimes() }
             featureLevel = max(featureLevel, level)
             if history.timelines.current == 0 { beginTimeline(at: place) }
             return finish(.raiseFeatureLevel, at: place, about: payload)
@@ -333,6 +336,7 @@ public struct CoordinationState: Sendable {
     /// For a state that is being put together from a backup.
     mutating func replaceStore(with view: StoreView) {
         let kept = (keyBytesKept, reportsAllChanges)
+        if view.revision != revision { revisionTimes = RevisionTimes() }
         store = VersionedStore(view)
         (keyBytesKept, reportsAllChanges) = kept
         quotas.recount(in: view)
@@ -451,6 +455,9 @@ public struct CoordinationState: Sendable {
     mutating func extendHash(at place: Place, changes: StableHash) {
         if place.isLast { (appliedIndex, appliedTerm, beforeBatch) = (place.index, place.term, nil) }
         time = time(at: place)
+        if let now = history.unixNanoseconds(at: time) {
+            revisionTimes.record(revision, unixMilliseconds: now / 1_000_000)
+        }
         audit.expire(at: time)
         if !leases.vacated.isEmpty { leases.endVacated() }
         var extended = StableHash(continuing: runningHash)

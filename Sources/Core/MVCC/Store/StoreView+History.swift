@@ -47,3 +47,31 @@ extension StoreView {
         return (Revision(last), visited <= recordsMax)
     }
 }
+
+/// Reads the history of the users' keys in pieces, for listings.
+extension StoreView {
+    /// Calls `goesOn` with the deletion of each key of the range that does not exist now, in order of keys, until it returns false.
+    ///
+    /// It includes deletions that are compacted and not swept yet.
+    public func scanDeleted(_ range: KeyRange, _ goesOn: (KeyValue) -> Bool) {
+        var cursor = TreeCursor(users.deleted, at: range.key)
+        while !cursor.isBehind(range),
+            goesOn(users.versions.layout(ofNewest: cursor.id).header.keyValue(cursor.key, []))
+        {
+            cursor.advance()
+        }
+    }
+
+    /// Calls `body` with up to `countMax` changes of a revision, from a position on. The revision must be above ``compacted``.
+    ///
+    /// - Returns: the number of all its changes.
+    public func visitChanges(
+        at revision: Revision, from position: Int, countMax: Int, _ body: (_ key: [UInt8], _ isDeletion: Bool) -> Void
+    ) -> Int {
+        let changes = users.changes.changes(at: revision.number)
+        for id in changes.dropFirst(position).prefix(countMax) {
+            if let record = users.versions[id] { body(record.key, record.isTombstone) }
+        }
+        return changes.count
+    }
+}

@@ -6,7 +6,7 @@
 import { leases, locks } from "./coordination.js";
 import { address, h, notice, parseAddress, update } from "./dom.js";
 import * as format from "./format.js";
-import { key, keys } from "./keys.js";
+import { deleted, key, keys } from "./keys.js";
 import { clusterPath, overview, severityClass } from "./overview.js";
 import { quotas } from "./policies.js";
 import { names, partitions, topics } from "./registries.js";
@@ -14,7 +14,7 @@ import { call, firstRunning, subscribe } from "./stream.js";
 import { feeds, queues, services } from "./work.js";
 
 const tabs = { overview, keys, locks, leases, services, queues, feeds, topics, names, partitions, quotas };
-const views = new Map(Object.entries({ ...tabs, key }));
+const views = new Map(Object.entries({ ...tabs, key, deleted }));
 const [navigation, menu, session, status, content] = ["navigation", "menu", "session", "status", "content"].map((id) => document.getElementById(id));
 
 // The token stays in this variable: it is in no storage, cookie or address.

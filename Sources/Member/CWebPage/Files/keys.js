@@ -1,4 +1,4 @@
-// The keys below a prefix, and one key with its history.
+// The keys below a prefix, those that were deleted, and one key with its history.
 
 import { badge, h, hint, link, pages, search, section, table, when } from "./dom.js";
 import * as format from "./format.js";
@@ -38,7 +38,49 @@ export const keys = {
         return [link("key", { name }, shown), start(current), format.size(current.value_bytes), format.number(current.version), current.revision, format.time(current.unix_seconds)];
       }), prefix ? "No key that you may read has this prefix." : "No keys yet. Write one with: holdfast put greeting hello"),
       pages("keys", { prefix, from }, format.bytes(next)),
+      h("p", {}, link("deleted", { prefix }, "Deleted keys")),
     ])),
+  ],
+};
+
+// A prefix as arguments that every shell passes on unchanged.
+function argument(prefix) {
+  if (/^([\w/][\w/.:@+=,-]*)?$/.test(prefix)) return prefix || '""';
+  return `--hex ${Array.from(format.toArray(prefix), (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+}
+
+// One click selects a whole command.
+function undoCommands(prefix, revision) {
+  const remedy = (purpose, command) => h("span", { class: "remedy" }, `${purpose}: `, h("code", {}, command));
+  return h("p", {},
+    remedy(`Preview the undo of revision ${revision} and all later changes`, `holdfast undo ${argument(prefix)} --to-revision ${BigInt(revision) - 1n}`),
+    remedy("Find another moment", `holdfast history ${argument(prefix)} --prefix`));
+}
+
+export const deleted = {
+  title: "Deleted keys",
+  tab: "keys",
+  calls: ({ prefix, from }) => ({ [keysPath]: { name: format.base64(prefix), from: format.base64(from), deleted: true } }),
+  show: (results, { prefix = "", from, revision = "" }) => [
+    h("h1", {}, "Deleted keys"),
+    search("deleted", "prefix", "Prefix", format.name(prefix)),
+    section(null, when(results[keysPath], ({ entries = [], next }) => {
+      const newest = entries.map(({ current }) => current.revision).reduce((a, b) => (BigInt(a) > BigInt(b) ? a : b), "0");
+      const undone = /^[1-9]\d*$/.test(revision) ? revision : newest;
+      return [
+        entries.length > 0 && undoCommands(prefix, undone),
+        table("Deleted keys", ["Key", "#Revision", "Deleted", "Command"], entries.map(({ key, current }) => {
+          const name = format.bytes(key);
+          return [
+            link("key", { name }, h("code", {}, format.name(name.slice(0, nameLengthMax), true), name.length > nameLengthMax && "…")),
+            current.revision, format.time(current.unix_seconds),
+            current.revision === undone ? "shown above" : link("deleted", { prefix, from, revision: current.revision }, "Undo"),
+          ];
+        }), "No key that you may read was deleted since the last compaction. For earlier deletions, give `holdfast undo` a backup with --from."),
+        pages("deleted", { prefix, from }, format.bytes(next)),
+        h("p", {}, link("keys", { prefix }, "Existing keys")),
+      ];
+    })),
   ],
 };
 
@@ -98,6 +140,7 @@ export const key = {
         auditRecords(results[auditPath], parameters),
         section("History",
           table("History", ["Revision", "Written", "Value", "#Size", "Lease", "Difference"], versions.map(versionRow), "The key does not exist, and has no history."),
+          !parameters.from && versions.length > 0 && !versions[0].version && h("p", {}, link("deleted", { prefix: name, revision: versions[0].revision }, "Undo the deletion")),
           pages("key", { name, from: parameters.from }, format.bytes(next)),
           !next && compacted > 1 && hint(`Versions that were replaced up to revision ${compacted} are compacted.`)),
       ]),

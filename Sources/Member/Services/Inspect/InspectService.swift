@@ -16,7 +16,6 @@ internal import Replica
 /// unless the request is linearizable.
 final class InspectService: Service {
     private unowned let member: ServiceHost
-    private var times = RevisionTimes()
 
     init(_ member: ServiceHost) { self.member = member }
 
@@ -24,7 +23,11 @@ final class InspectService: Service {
         [
             // At once: operators need the overview most when memory is short.
             .returning(.inspectCluster, overview),
-            list(.inspectKeys) { listings, request, _ in listings.keys(request) },
+            list(.inspectKeys) { listings, request, _ in
+                request.deleted ? listings.deletedKeys(request) : listings.keys(request)
+            },
+            list(.inspectChanges) { listings, request, _ in listings.changes(request) },
+            list(.inspectRevision) { listings, request, _ in listings.revision(request) },
             list(.inspectLeases) { listings, request, _ in listings.leases(request) },
             list(.inspectGroups) { listings, request, _ in listings.groups(request) },
             list(.inspectQueues) { listings, request, _ in listings.queues(request) },
@@ -57,9 +60,9 @@ final class InspectService: Service {
     private func listings(for call: Call) throws(RequestError) -> Listings {
         let principal = member.isAuthEnabled ? try member.principal(of: call) : nil
         let node = member.node
-        noteTime()
         return try Listings(
-            node.state, for: principal, times, at: node.clusterTime(at: member.loop.now), member.header())
+            node.state, for: principal, node.state.revisionTimes, at: node.clusterTime(at: member.loop.now),
+            member.header())
     }
 
     @_optimize(none)
@@ -110,17 +113,8 @@ final class InspectService: Service {
     }
 
     func everySecond() {
-        noteTime()
         // A mirror has its copy beside this state, so it finds nothing.
         let (state, now) = (member.node.state, member.node.clusterTime(at: member.loop.now))
         member.stalls.advance(on: state, at: now)
-    }
-
-    private func noteTime() {
-        let node = member.node
-        guard node.raft.leader != nil else { return }
-        times.note(
-            node.state.revision, writtenBy: node.state.time, now: node.clusterTime(at: member.loop.now),
-            unixNanoseconds: Clocks.realtime())
     }
 }

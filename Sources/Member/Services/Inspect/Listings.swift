@@ -84,7 +84,7 @@ struct Listings {
         return history
     }
 
-    private func version(_ stored: MVCC.KeyValue) -> ListedVersion {
+    func version(_ stored: MVCC.KeyValue) -> ListedVersion {
         var version = ListedVersion()
         (version.revision, version.version) = (stored.modified.number, stored.version)
         (version.lease, version.unixSeconds) = (stored.lease.rawValue, times[stored.modified])

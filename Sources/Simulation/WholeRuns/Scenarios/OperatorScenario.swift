@@ -13,6 +13,7 @@ enum OperatorScenario: String, CaseIterable, Sendable {
     /// Only in a focus. The seed chooses a part of ``CopySequences``.
     case copySequences = "copy-sequences"
     case restore = "restore-steps"
+    case undo = "undo-steps"
     case members = "member-steps"
     case readers
     case stuckWork = "stuck-work"
@@ -26,7 +27,7 @@ enum OperatorScenario: String, CaseIterable, Sendable {
         var random = options.stream(named: "scenario")
         return [
             random.pick([.makeMirror, .mirror, .relay]),
-            random.pick([.makeMirror, .relay, .restore, .migrate, .members, .readers, .founding, .stuckWork]),
+            random.pick([.makeMirror, .relay, .restore, .undo, .migrate, .members, .readers, .founding, .stuckWork]),
         ]
     }
 
@@ -50,6 +51,7 @@ enum OperatorScenario: String, CaseIterable, Sendable {
                 run.log("\(report.sequences) sequences of events, of which \(report.stopped) end with a stop")
                 if let finding = report.violation { run.violate(.once, finding) }
             case .restore: try await RestoreScenario(commands).play()
+            case .undo: try await UndoScenario(commands).play()
             case .founding: try await FoundingScenario(commands).play()
             case .readers: try await ReaderScenario.play(commands)
             case .stuckWork: try await StuckWorkScenario(commands).play()

@@ -149,6 +149,10 @@ enum SettingsTargets {
             try require(DurationText.read(duration) != nil, "a time that was read and written is one")
         }
         _ = CommandParsers.transaction(text)
+        try require(
+            CommandParsers.exportedKeys(in: input, pieceBytes: 7)
+                == CommandParsers.exportedKeys(in: input, pieceBytes: 1 << 20),
+            "an export is the same in pieces of any size")
         try require(CommandParsers.notationsAreReversible(input), "keys and values are read as they were written")
     }
 
@@ -156,6 +160,7 @@ enum SettingsTargets {
         "http://127.0.0.1:2379", "https://[2001:db8::1]:2380", "http://example.org.:0",
         "m1=http://a:1,m2=https://[::]:2,m1=http://b:3",
         "1h30m5.25s", "-1.5ms", "100us", "7d",
+        #"{"holdfast_export":1,"prefix":"a"}\#n{"key":"a\n","value_base64":"/wA="}\#n{"keys":1}\#n"#,
         "mod(\"config\") = \"42\"\nvalue(\"a\") != \"b\"\n\nput a \"x\\n\\x41\"\nget a --prefix\n\ndel a",
     ]
 }

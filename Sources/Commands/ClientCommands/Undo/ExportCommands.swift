@@ -1,0 +1,149 @@
+internal import Bytes
+internal import Holdfast
+internal import LinuxSystem
+
+/// `export`: writes the keys of a prefix to a file.
+struct ExportCommand: ClientCommand {
+    static let entry = CommandEntry(
+        "export", ["PREFIX", "FILE"], "write the keys of a prefix to a file, for `import`",
+        details: """
+            The keys are those of one revision, while clients continue. FILE has a JSON object in each line. Only its owner can read it, and only a complete export replaces it.
+            Keys with a lease are left out. So are the keys below holdfast/, unless the prefix begins with that.
+            """,
+        examples: [.init("export config/ config.jsonl", "save the configuration before a change")]
+    ) { line throws(UsageError) in ExportCommand(scope: try PrefixScope(line), path: line.words[1]) }
+
+    let scope: PrefixScope
+    let path: String
+
+    var formats: [OutputFormat] { [.simple] }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let summary = try await context.interruption.cancelling {
+            try await context.withClient { client in try await export(from: client, context) }
+        }
+        try context.write(Lines(summary))
+        return .done
+    }
+
+    private func export(from client: HoldfastClient, _ context: CommandContext) async throws -> String {
+        let revision = try await client.currentRevision(readableIn: scope.range)
+        var source = ClusterRange(scope.ranges, at: revision, of: client)
+        var (keys, leased) = (0, 0)
+        defer { context.showProgress("") }
+        try await replaceFile { append in
+            try append(ExportFormat.firstLine(prefix: scope.prefix, revision: revision.number))
+            while let page = try await source.nextPage() {
+                let kept = page.filter { $0.lease == 0 }
+                try append(kept.flatMap(ExportFormat.line))
+                (keys, leased) = (keys + kept.count, leased + page.count - kept.count)
+                context.showProgress("\(keys) keys")
+            }
+            try append(ExportFormat.lastLine(keys: keys))
+        }
+        return "exported \(keys) keys of revision \(revision) to \(path)"
+            + (leased > 0 ? ", and left out \(leased) with a lease" : "")
+    }
+
+    /// After an error the file is unchanged.
+    private func replaceFile(_ write: (_ append: ([UInt8]) throws -> Void) async throws -> Void) async throws {
+        let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")).map(path.utf8.index(after:)) ?? path.startIndex
+        let (folder, name) = (
+            String(decoding: path.utf8[..<slash], as: UTF8.self), String(decoding: path.utf8[slash...], as: UTF8.self)
+        )
+        let parent = try Directory.open(folder.isEmpty ? "." : folder)
+        let isOther = try parent.items().contains { $0.name == name && $0.kind != .file }
+        guard !["", ".", ".."].contains(name), !isOther else {
+            throw CommandError("\(path.printable) is a directory, link, pipe or device. Name a regular file.")
+        }
+        let temporary = "holdfast-export.\(String(SystemRandom.seed(), radix: 16)).part"
+        do {
+            let file = try parent.open(temporary, .createNew)
+            var size = 0
+            try await write { bytes in
+                try file.write(bytes, at: size)
+                size += bytes.count
+            }
+            try file.flush()
+            try parent.rename(temporary, to: name)
+        } catch {
+            try? parent.remove(temporary)
+            throw error
+        }
+        try parent.flush()
+    }
+}
+
+/// `import`: makes the keys of a prefix those of a file of `export`.
+struct ImportCommand: CheckingCommand {
+    static let entry = CommandEntry(
+        "import", ["FILE"], "show how a prefix differs from a file of `export`, and write the file's keys",
+        details: """
+            The file names the prefix. It is checked to its end first, so an incomplete file changes nothing. Only --yes writes.
+            \(Reconciliation.details)
+            """,
+        flags: Reconciliation.flags,
+        examples: [
+            .init("import config.jsonl", "show the differences"),
+            .init("import config.jsonl --delete-extra --yes", "make the prefix equal to the file"),
+        ]
+    ) { line throws(UsageError) in ImportCommand(path: line.words[0], reconciliation: try Reconciliation(line)) }
+
+    let path: String
+    let reconciliation: Reconciliation
+
+    var changesData: Bool { reconciliation.writes }
+
+    var formats: [OutputFormat] { [.simple, .json] }
+
+    func run(in context: CommandContext) async throws -> ExitCode {
+        let file = try ExportedKeys.OpenFile(path)
+        var whole = ExportedKeys(file, advice: "Nothing was changed.")
+        do {
+            defer { context.showProgress("") }
+            while try whole.nextPage() != nil { context.showProgress("\(whole.parser.keys) keys read") }
+        }
+        guard let scope = whole.parser.scope else { return .failed }
+        let keys = ExportedKeys(file, advice: "The file was changed during the import. Run it again.")
+        return try await context.withClient { client in
+            try await reconciliation.run(scope, from: .init(keys: keys, name: path.printable), client, in: context)
+        }
+    }
+}
+
+/// The keys in a file of `export`.
+private struct ExportedKeys: RangeSource {
+    /// Both passes read the same file, even if another export replaces it.
+    final class OpenFile {
+        let file: File
+
+        init(_ path: String) throws {
+            file = try File.openFollowingLinks(path)
+            guard (try? file.read(1, at: 0)) != nil else {
+                throw CommandError(
+                    "\(path.printable) is not a regular file. If it is a pipe, write its data to a file first.")
+            }
+        }
+    }
+
+    private(set) var parser = ExportParser()
+    private let opened: OpenFile
+    private let advice: String
+    /// Nil after the end.
+    private var offset: Int? = 0
+
+    init(_ opened: OpenFile, advice: String) { (self.opened, self.advice) = (opened, advice) }
+
+    mutating func nextPage() throws -> [RangeEntry]? {
+        guard let start = offset else { return nil }
+        let bytes = try opened.file.read(1 << 20, at: start)
+        offset = bytes.isEmpty ? nil : start + bytes.count
+        do throws(ExportParser.ParseError) {
+            guard bytes.isEmpty else { return try parser.add(bytes) }
+            try parser.finish()
+            return nil
+        } catch {
+            throw CommandError("\(opened.file.path.printable), line \(error.line): \(error.text). \(advice)")
+        }
+    }
+}

@@ -1,0 +1,134 @@
+#if Mutations
+    internal import Mutations
+#endif
+
+internal import Bytes
+internal import JSON
+
+/// The file of `export`: one JSON object in each line, with the keys in ascending order.
+///
+///     {"holdfast_export":1,"prefix":"config/","revision":12}
+///     {"key":"config/region","value":"eu"}
+///     {"key":"config/seed","value_base64":"/wA="}
+///     {"keys":2}
+///
+/// Bytes that are not UTF-8 are in a member whose name ends with `_base64`. The last line shows that the file is complete.
+enum ExportFormat {
+    fileprivate static let version: Int64 = 1
+
+    static func firstLine(prefix: [UInt8], revision: Int64) -> [UInt8] {
+        line([("holdfast_export", .number(version)), member("prefix", prefix), ("revision", .number(revision))])
+    }
+
+    static func line(_ entry: RangeEntry) -> [UInt8] { line([member("key", entry.key), member("value", entry.value)]) }
+
+    static func lastLine(keys: Int) -> [UInt8] { line([("keys", .number(keys))]) }
+
+    private static func member(_ name: String, _ bytes: [UInt8]) -> (name: String, value: JSONValue) {
+        String(validating: bytes, as: UTF8.self).map { (name, .text($0)) } ?? ("\(name)_base64", .bytes(bytes))
+    }
+
+    private static func line(_ members: [(name: String, value: JSONValue)]) -> [UInt8] {
+        VisibleText.withoutDirections(JSONValue.object(members).encoded) + [UInt8(ascii: "\n")]
+    }
+}
+
+/// Reads the format of ``ExportFormat`` in pieces of any size.
+struct ExportParser {
+    struct ParseError: Error, Hashable {
+        var line: Int
+        var text: String
+    }
+
+    /// A byte of the largest request takes at most six in JSON.
+    private static let lineBytesMax = 6 * Console.requestBytesMax
+
+    /// Nil before the first line is complete.
+    private(set) var scope: PrefixScope?
+    private(set) var keys = 0
+    private var lastKey: [UInt8] = []
+    private var hasEnded = false
+    private var lineNumber = 1
+    /// The beginning of the next line.
+    private var rest: [UInt8] = []
+
+    /// Returns the keys of the lines that are complete now.
+    mutating func add(_ bytes: [UInt8]) throws(ParseError) -> [RangeEntry] {
+        var (entries, bytes) = ([RangeEntry](), bytes[...])
+        while let end = bytes.firstIndex(of: UInt8(ascii: "\n")) {
+            if let entry = try read(rest + bytes[..<end]) { entries.append(entry) }
+            (rest, bytes, lineNumber) = ([], bytes[(end + 1)...], lineNumber + 1)
+        }
+        rest += bytes
+        guard rest.count <= Self.lineBytesMax else { throw error("it is longer than any key and value can be") }
+        return entries
+    }
+
+    /// Call it at the end of the file.
+    mutating func finish() throws(ParseError) {
+        #if Mutations
+            if !hasEnded, scope != nil, hasMutation(.importAcceptsTruncatedFile) { return }
+        #endif
+        if hasEnded || rest.last == UInt8(ascii: "}") { _ = try read(rest) }
+        guard hasEnded else {
+            throw error("the file is incomplete: its last line, with the number of keys, is missing")
+        }
+    }
+
+    private func error(_ text: String) -> ParseError { ParseError(line: lineNumber, text: text) }
+
+    private mutating func read(_ line: [UInt8]) throws(ParseError) -> RangeEntry? {
+        guard !line.allSatisfy({ $0 == UInt8(ascii: "\r") }) else { return nil }
+        guard !hasEnded else { throw error("it follows the last line, which has the number of keys") }
+        let members = line.withUnsafeBytes { try? Members($0) }
+        guard let scope else {
+            guard let members, members.numbers["holdfast_export"] == UInt64(ExportFormat.version),
+                let scope = members.bytes["prefix"].flatMap({ PrefixScope($0) })
+            else { throw error("this is not a file of `holdfast export`, or it is from a later release") }
+            self.scope = scope
+            return nil
+        }
+        if let members, members.count == 1, let count = members.numbers["keys"] {
+            guard count == keys else { throw error("it counts \(count) keys, and the file has \(keys)") }
+            hasEnded = true
+            return nil
+        }
+        guard let members, members.count == 2, let key = members.bytes["key"], let value = members.bytes["value"] else {
+            throw error("it is not a JSON object with a key and a value")
+        }
+        guard scope.contains(key) else { throw error("its key does not belong to the prefix of the file") }
+        guard lastKey.lexicographicallyPrecedes(key) else {
+            throw error("its key is not greater than the one before it")
+        }
+        (lastKey, keys) = (key, keys + 1)
+        return RangeEntry(key: key, value: value)
+    }
+}
+
+/// The members of one line.
+private struct Members {
+    private struct Invalid: Error {}
+
+    var bytes: [String: [UInt8]] = [:]
+    var numbers: [String: UInt64] = [:]
+    var count = 0
+
+    init(_ line: UnsafeRawBufferPointer) throws {
+        var reader = JSONReader(line)
+        try reader.beginObject()
+        while let name = try reader.nextName() {
+            count += 1
+            guard count <= 8 else { throw Invalid() }
+            if try reader.peek() != .string {
+                guard let number = try reader.readInteger(), !number.isNegative else { throw Invalid() }
+                numbers[name] = number.magnitude
+            } else if name.hasSuffix("_base64") {
+                guard let decoded = Base64.standard.decode(try reader.readStringBytes()) else { throw Invalid() }
+                bytes[String(name.dropLast("_base64".count))] = decoded
+            } else {
+                bytes[name] = try reader.readStringBytes()
+            }
+        }
+        guard reader.isAtEnd else { throw Invalid() }
+    }
+}
