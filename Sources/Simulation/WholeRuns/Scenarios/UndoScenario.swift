@@ -40,6 +40,7 @@ struct UndoScenario {
     }
 
     private func undoMistake(from source: Source) async throws {
+        try await waitForArchive(of: source)
         let lease = try await site.connected { client in
             for _ in 0..<24 { try await client.put(drawKey(), drawValue()) }
             let lease = try await client.grantLease(timeToLive: .seconds(3_600)).id
@@ -53,9 +54,10 @@ struct UndoScenario {
             for _ in 0..<12 { try await change(client) }
             try await client.put(drawKey(), drawValue(), lease: lease)
         }
+        try await waitForArchive(of: source)
         if commands.happens(oneIn: 3) { try await commands.prepare(.restart, at: site)() }
         try await checkHistory(since: former)
-        if source != .revision, source != .time { try await loseHistory(since: former, for: source) }
+        if source != .revision, source != .time { try await loseHistory(since: former) }
         line += try site.configuration().flags() + commands.some(of: ["--delete-extra"])
         if source == .export { try await importTruncated(line) }
 
@@ -127,11 +129,15 @@ struct UndoScenario {
         return "--to-time=\(Timestamp(millisecondsSince1970: Int64(seconds) * 1_000).text)"
     }
 
-    private func loseHistory(since former: Int64, for source: Source) async throws {
+    private func loseHistory(since former: Int64) async throws {
         try await site.connected { try await $0.compact(to: Holdfast.Revision(site.revision)) }
         let line = try [prefix, "--to-revision=\(former)", "--yes"] + site.configuration().flags()
         let result = try await commands.expect(1, "undo", line)
         commands.require(result.errors.contains("--from"), "`undo` must name the way out of a compaction", result)
+    }
+
+    /// The directory begins with its first backup, and a crash can leave a gap in its log.
+    private func waitForArchive(of source: Source) async throws {
         guard source == .directoryByRevision || source == .directoryByTime else { return }
         try await commands.waitUntilNil {
             let ranges = try? RestorableRange.all(at: directory, identities: [identity].compactMap(\.self))
