@@ -112,4 +112,5 @@ def test_import_within_limits(lab: Lab) -> None:
     done = attempt(*holdfast, "import", "orders.jsonl", "--yes")
     expect(f"the large key is named: {done.stdout}{done.stderr}",
            (done.returncode, f"too-large {key(2)}" in done.stdout), (1, True))
-    expect("the others are written", [one["key"] for one in target.keys()], [encode(key(n)) for n in [0, 1, 3, 4]])
+    stored = target.keys()
+    expect("the others are written", [one["key"] for one in stored], [encode(key(n)) for n in [0, 1, 3, 4]])
