@@ -28,6 +28,8 @@ public enum Feature: CaseIterable, Sendable {
     case newCopyBesideOld
     /// Registries leave large deletions, and the placement of large groups, to a `Sweep`.
     case sweeps
+    /// A physical compaction also erases what the other tables have of deleted data, and a message can be erased: ``Erasure``.
+    case erasure
     /// Members without a configured retention delete old revisions. It waits, so that going back to the previous release loses none.
     case defaultRetention
     /// No command exceeds the `EntryBudget`: a costly transaction is rejected, a lease has a limit of locks, and an expiry ends only
@@ -50,7 +52,7 @@ public enum Feature: CaseIterable, Sendable {
     public var level: UInt32 {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
-            .keyCommands, .requestIDsByText, .longMarks, .revisionTimes,
+            .keyCommands, .requestIDsByText, .longMarks, .revisionTimes, .erasure,
             .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion,
             .newCopyBesideOld, .defaultRetention, .accessRecord:
             7

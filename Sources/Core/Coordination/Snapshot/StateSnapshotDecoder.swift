@@ -33,6 +33,7 @@ public struct StateSnapshotDecoder: Sendable {
     private var revisionTimes: RevisionTimes?
     private var quotas: QuotaTable?
     private var audit: AuditLog?
+    private var lastErasure: Erasure?
     @Indirect private var store = SnapshotDecoder()
     /// The complete copy of a mirror, while its new copy is read.
     private var firstStore: [StoreView] = []
@@ -108,6 +109,7 @@ public struct StateSnapshotDecoder: Sendable {
                 featureLevel: place.featureLevel, members: members, store: VersionedStore(view), leases: leases,
                 alarms: alarms ?? AlarmTable())
             decoded.migration = migration
+            decoded.lastErasure = lastErasure
             if let history { decoded.history = history }
             if let revisionTimes { decoded.revisionTimes = revisionTimes }
             decoded.buildIndexes()
@@ -218,6 +220,7 @@ public struct StateSnapshotDecoder: Sendable {
         case .migration where migration == nil: migration = try Migration(&reader)
         case .history where history == nil: history = try ClusterHistory(&reader)
         case .revisionTimes where revisionTimes == nil: revisionTimes = try RevisionTimes(&reader)
+        case .lastErasure where lastErasure == nil: lastErasure = try Erasure(&reader)
         case .quotas where quotas == nil: quotas = try QuotaTable(&reader)
         case .audit where audit == nil: audit = try AuditLog(settings: &reader)
         case .auditRecords where audit != nil: try audit?.readRecords(&reader)
@@ -231,7 +234,7 @@ public struct StateSnapshotDecoder: Sendable {
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
             .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .history, .accessAudit,
-            .revisionTimes, .end:
+            .revisionTimes, .lastErasure, .end:
             throw CommandReader.Malformed()
         }
         guard reader.cursor.isAtEnd, place?.appliedIndex ?? 0 <= StateSnapshotFormat.indexMax else {

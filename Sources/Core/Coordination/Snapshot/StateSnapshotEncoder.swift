@@ -48,6 +48,7 @@ public struct StateSnapshotEncoder: Sendable {
             head.append(section: .revisionTimes, state.revisionTimes.encode())
         }
         if !state.quotas.isEmpty { head.append(section: .quotas, state.quotas.encode()) }
+        if let erasure = state.lastErasure { head.append(section: .lastErasure, erasure.encode()) }
         audit = state.audit
         if !audit.isPristine { head.append(section: .audit, audit.encodeSettings()) }
         if let losses = audit.encodeLosses() { head.append(section: .auditLosses, losses) }

@@ -47,6 +47,8 @@ public struct CoordinationState: Sendable {
     public var registryBounds = RegistryBounds()
     public internal(set) var audit = AuditLog()
     public internal(set) var quotas = QuotaTable()
+    /// The last entry of this log that has erased data; nil if there was none.
+    public internal(set) var lastErasure: Erasure?
     /// How often an operator has removed tokens since this value was created. It is not part of the state.
     public internal(set) var tokenClears = TokenClears()
     /// The entry that is being applied in slices.
@@ -220,7 +222,9 @@ public struct CoordinationState: Sendable {
         case .put(let put): return execute(put, at: place)
         case .deleteRange(let delete): return execute(write: .deleteRange(delete), at: place, &budget)
         case .transaction(let transaction): return execute(write: .transaction(transaction), at: place, &budget)
-        case .compact(let compaction): return write(.compact(compaction), at: place, &budget)
+        case .compact(let compaction):
+            if compaction.physical, allows(.erasure), compaction.revision <= revision { recordErasure(at: place) }
+            return write(.compact(compaction), at: place, &budget)
         case .compactByItself(let compaction): return write(.compact(compaction), at: place, &budget)
         case .registry(let command, let transaction):
             return decide(command, with: transaction, by: user, under: fences, at: place, about: payload, &budget)
@@ -323,7 +327,7 @@ public struct CoordinationState: Sendable {
     mutating func startOver(hash: UInt64, backupRevision: Revision) {
         invariant(unfinished == nil, "a whole state begins anew")
         (appliedIndex, appliedTerm, runningHash, beforeBatch) = (1, 0, hash, nil)
-        (members, alarms) = (MemberTable(), AlarmTable())
+        (members, alarms, lastErasure) = (MemberTable(), AlarmTable(), nil)
         migration = migration?.inAnotherLog
         let ancestors = !isMigrating && allows(.predecessors) ? .after(history, at: backupRevision) : Ancestors()
         history = ClusterHistory(
