@@ -476,6 +476,11 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case undoDeletesUnasked = 923
     case importAcceptsTruncatedFile = 924
     case timeIncludesLaterWrites = 925
+    case rewriteKeepsSpare = 950
+    case rewriteRecyclesSegment = 951
+    case rewriteKeepsOlderSnapshot = 952
+    case rewriteSkipsDirectoryFlush = 953
+    case rewriteDeletesSegmentsEarly = 954
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

@@ -74,6 +74,10 @@ public struct DurableLog: Sendable {
     /// A snapshot of this entry or a later one repairs the damage. Nil if there is none, or if a snapshot cannot repair it yet.
     public internal(set) var repairIndex: LogIndex?
 
+    var rewrite: Rewrite?
+    /// Files that are no longer used, and that a full disk has kept. The next start or rewrite deletes them.
+    var undeleted: [FileName] = []
+
     public init(options: StorageOptions = StorageOptions(), identity: Identity) {
         options.check()
         self.options = options
@@ -99,10 +103,12 @@ public struct DurableLog: Sendable {
         case .readSnapshot(let request, let index, let offset, let bytesMax):
             readSnapshot(request, index: index, offset: offset, bytesMax: bytesMax, &effects)
         case .verify: verify(&effects)
+        case .rewrite(let index): beginRewrite(index)
         case .seal: seal(&effects)
         case .close: close(&effects)
         case .retry: retry(&effects)
         }
+        if rewrite != nil { advanceRewrite(&effects) }
         checkInvariants(syncedBefore: syncedBefore)
         return effects
     }
@@ -114,6 +120,9 @@ public struct DurableLog: Sendable {
     public var lacksSpare: Bool {
         if case .noSpace = spare { true } else { false }
     }
+
+    /// Whether ``StorageInput/rewrite(_:)`` has no result yet.
+    public var isRewriting: Bool { rewrite != nil }
 
     private var isOver: Bool {
         switch phase {

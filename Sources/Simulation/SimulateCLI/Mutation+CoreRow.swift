@@ -153,6 +153,12 @@
                 Row(
                     "a damaged segment is given up when the damage is found, not when a snapshot covers it",
                     seeds: 1_000)
+            case .rewriteKeepsSpare: Row("a rewrite continues the log in a recycled segment", seeds: 1_000)
+            case .rewriteRecyclesSegment: Row("a rewrite keeps an old segment as the spare one", seeds: 100)
+            case .rewriteKeepsOlderSnapshot: Row("a rewrite ends after its first snapshot", seeds: 1_000)
+            case .rewriteSkipsDirectoryFlush: Row("a rewrite ends before its deletions are durable", seeds: 100)
+            case .rewriteDeletesSegmentsEarly:
+                Row("a rewrite deletes the old segments before a snapshot covers them", seeds: 100)
             case .heartbeatCommitsUnconfirmedEntries:
                 Row(
                     "a heartbeat commits entries that no append of its term has confirmed", seeds: 1_000,

@@ -63,7 +63,7 @@ public struct InitialLogBuilder: Sendable {
                 case .degraded(let failure): return .noSpace(failure)
                 case .snapshotNotInstalled: return .noSpace(nil)
                 case .recoveredSnapshotBytes, .snapshotDurable, .snapshotFailed, .snapshotWantsBytes, .snapshotRead,
-                    .snapshotNotRead, .reread, .damageFound, .damageRepaired, .restored:
+                    .snapshotNotRead, .reread, .damageFound, .damageRepaired, .rewritten, .rewriteFailed, .restored:
                     break
                 }
             }

@@ -59,6 +59,10 @@ public enum ReplicaEvent: Sendable {
     case damageFound(StoredDamage)
     /// The content of the damaged file is durable in other files, so a restart loses nothing.
     case damageRepaired(StoredDamage)
+    /// The files have nothing from this entry or before it that the state after the entry lacks.
+    case filesRewritten(through: LogIndex)
+    /// ``Input/rewriteFiles`` was given up for lack of space.
+    case rewriteFailed(DiskError)
     /// The disk is full. Writes are rejected until ``diskRecovered``.
     case diskFull(DiskError)
     case diskRecovered

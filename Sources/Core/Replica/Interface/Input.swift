@@ -32,6 +32,9 @@ public enum Input: Sendable {
     case stoodStill(for: Duration)
     /// The time of day in nanoseconds since 1970, less the monotonic clock, has changed. `random` may become the ID of the history.
     case timeOfDay(offset: UInt64, random: UInt64)
+    /// Replace the snapshots and the log, unless that is under way. It takes a leader.
+    /// ``ReplicaEvent/filesRewritten(through:)`` or ``ReplicaEvent/rewriteFailed(_:)`` follows.
+    case rewriteFiles
     /// Give up leadership, and do not campaign for this duration.
     case stepDown(for: Duration)
     /// The member will stop soon: transfer leadership and accept no more requests.

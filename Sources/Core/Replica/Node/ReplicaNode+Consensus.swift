@@ -115,6 +115,7 @@ extension ReplicaNode {
             keepLeases(&effects)
             keepDeadlines(&effects)
             keepSweeping(&effects)
+            extendLogForRewrite(&effects)
             if !state.alarms.raised.isEmpty || !raft.mayLead { applyAlarms(&effects) }
             keepChecking(&effects)
         }

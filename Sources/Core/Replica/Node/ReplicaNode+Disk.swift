@@ -45,6 +45,8 @@ extension ReplicaNode {
             if isLast { scrub.endRound(after: options.scrubTicks) }
         case .damageFound(let damage): effects.events.append(.damageFound(damage))
         case .damageRepaired(let damage): effects.events.append(.damageRepaired(damage))
+        case .rewritten(let index): effects.events.append(.filesRewritten(through: index))
+        case .rewriteFailed(let failure): effects.events.append(.rewriteFailed(failure))
         case .degraded(let failure): diskFilled(failure, &effects)
         case .restored:
             isDiskFull = false

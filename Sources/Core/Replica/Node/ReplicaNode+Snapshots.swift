@@ -9,7 +9,9 @@ extension ReplicaNode {
 
     mutating func takeSnapshotIfDue(_ effects: inout Effects) {
         let makesUpForDamage = storage.repairIndex.map { $0.position <= state.appliedIndex } ?? false
-        guard mode != .closing, makesUpForDamage || snapshots.isDue(options), ticks >= snapshots.notBeforeTick,
+        let rewrites = storage.rewriteIndex.map { $0.position <= state.appliedIndex } ?? false
+        guard mode != .closing, makesUpForDamage || rewrites || snapshots.isDue(options),
+            ticks >= snapshots.notBeforeTick,
             !isSendingOldest || snapshots.bytesSince / 4 > snapshots.logBytesMax(options)
         else { return }
         beginSnapshot(&effects)

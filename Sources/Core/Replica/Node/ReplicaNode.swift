@@ -46,6 +46,7 @@ public struct ReplicaNode: Sendable {
     var checkpoints = CorruptionCheck()
     /// The schedule for reading the stored data again.
     var scrub = ScrubSchedule()
+    var entryForRewrite: RequestedEntry?
     /// The recovery of lost log entries, while some are missing.
     var repair: LogRepair?
     /// The configuration that was last reported.
@@ -143,6 +144,7 @@ public struct ReplicaNode: Sendable {
         case .timeOfDay(let offset, let random):
             wallClock = WallClock(offset: offset, random: random)
             keepTimeOfDay(&effects)
+        case .rewriteFiles: beginRewrite(&effects)
         case .stepDown(let duration): stepDown(for: duration, &effects)
         case .handOver: handOver(&effects)
         case .close: close(&effects)
@@ -159,7 +161,7 @@ public struct ReplicaNode: Sendable {
             expireRequests(&effects)
             if isDiskFull { record(storage.step(.retry), &effects) }
         case .received, .rejectedByPeer, .connected, .disconnected, .connectionRefused, .proceed, .stoodStill,
-            .timeOfDay, .stepDown, .diskMeasured, .leaderIsSilent,
+            .timeOfDay, .stepDown, .diskMeasured, .leaderIsSilent, .rewriteFiles,
             .handOver, .close:
             break
         }

@@ -71,7 +71,7 @@ public struct ReplicaRecovery: Sendable {
                 case .restored: isOutOfSpace = false
                 case .snapshotDurable, .snapshotFailed, .snapshotWantsBytes, .snapshotChunkStored, .snapshotInstalled,
                     .snapshotNotInstalled, .snapshotRead, .snapshotNotRead, .reread, .damageFound, .damageRepaired,
-                    .closed:
+                    .rewritten, .rewriteFailed, .closed:
                     break
                 }
             }

@@ -42,6 +42,10 @@ public enum StorageEvent: Sendable, Equatable {
     case damageFound(StoredDamage)
     /// The content of the damaged file is durable in other files. The file was deleted or rewritten.
     case damageRepaired(StoredDamage)
+    /// No file has this entry, an earlier one, or a snapshot of an earlier one, also after a power failure.
+    case rewritten(LogIndex)
+    /// The rewrite was given up for lack of space. Nothing is lost, and a later one may succeed.
+    case rewriteFailed(DiskError)
     /// The disk is full. Nothing is acknowledged until ``restored``. Send ``StorageInput/retry`` regularly.
     case degraded(DiskError)
     /// There is space again. Waiting data is durable or being written.

@@ -26,6 +26,9 @@ public enum StorageInput: Sendable, Equatable {
     /// Reads the next piece of the stored data again, unless a piece is being read. A round covers the identity file,
     /// all durable records and the snapshots; then the next round starts. ``StorageEvent/reread(bytes:isLast:)`` follows.
     case verify
+    /// Replaces all files that may have bytes from before this durable entry. The caller takes the snapshots that ``DurableLog/rewriteIndex``
+    /// asks for. ``StorageEvent/rewritten(_:)`` or ``StorageEvent/rewriteFailed(_:)`` follows. Only one at a time.
+    case rewrite(LogIndex)
     /// The log is idle. Writes a record that states that everything acknowledged is stored, which limits what a later start has to treat as a torn
     /// tail. Has no effect if there is such a record already.
     case seal

@@ -16,6 +16,8 @@ struct BackgroundJob: Sendable {
         case snapshotRead(SnapshotRead)
         /// A piece of the data that ``DurableLog/scrub`` is reading.
         case rereading
+        /// The deletions of a ``Rewrite`` are durable.
+        case rewritten
         /// The identity file is durable under its temporary name, and then under its final name.
         case identityWhole
         case identityNamed

@@ -35,6 +35,7 @@ extension DurableLog {
         case .done(let result): finish(finished.purpose, result, &effects)
         case .noSpace(let failure):
             backgroundLane.drop()
+            recordUndeleted(by: finished)
             giveUp(finished.purpose, failure, &effects)
         case .failed(let failure, let operation):
             switch finished.purpose {
@@ -46,7 +47,7 @@ extension DurableLog {
                 backgroundLane.drop()
                 pieceNotReread(failure, &effects)
             case .spare, .recycling, .removal, .snapshotWrite, .snapshotWhole, .snapshotNamed, .identityWhole,
-                .identityNamed:
+                .identityNamed, .rewritten:
                 return reject(operation, failure, &effects)
             }
         }
@@ -68,6 +69,7 @@ extension DurableLog {
             if case .read(let bytes) = result { snapshotRead(read, bytes, &effects) }
         case .rereading:
             if case .read(let bytes) = result { pieceReread(bytes, &effects) }
+        case .rewritten: finishRewrite(&effects)
         case .identityWhole: nameIdentity(&effects)
         case .identityNamed: identityWritten(&effects)
         }
@@ -87,12 +89,11 @@ extension DurableLog {
         case .recycling:
             spare = .noSpace(failure)
             if !waiting.isEmpty, flight == nil { pump(&effects) }
-        case .removal:
-            // The file stays until the next start deletes it.
-            break
+        case .removal, .rewritten: giveUpRewrite(failure, &effects)
         case .snapshotWrite(let role, let serial, _, _, _), .snapshotWhole(let role, let serial),
             .snapshotNamed(let role, let serial):
             snapshotHasNoSpace(role, serial, failure, &effects)
+            if rewrite?.stage == .covering { giveUpRewrite(failure, &effects) }
             makeRoom(&effects)
         case .snapshotRead(let read):
             effects.events.append(.snapshotNotRead(read.request, nil))

@@ -56,7 +56,7 @@ extension DurableLog {
         // A new segment is being created, and the one before it must still be closed. This method is called again afterwards.
         guard flight?.beginning == nil else { return }
         while let segment = takeSegment(coveredThrough: index) {
-            if spare.isMissing, segment.isWhole, segment.bytes == options.segmentBytes {
+            if spare.isMissing, segment.isWhole, segment.bytes == options.segmentBytes, mayRecycle {
                 spare = .underWay
                 spareBytes = segment.bytes
                 enqueue(.recycling, &effects) { lane in

@@ -17,7 +17,7 @@ struct WriteQueue: Sendable {
         /// Recovery is complete. This is the first record of this start.
         case opening
         case closing
-        /// The log continues in another segment, because this one is damaged.
+        /// The log continues in another segment, because this one is damaged or is to be deleted.
         case moving
     }
 

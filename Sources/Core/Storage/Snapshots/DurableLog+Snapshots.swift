@@ -226,7 +226,7 @@ extension DurableLog {
         switch purpose {
         case .snapshotWrite(_, let serial, _, _, _), .snapshotWhole(_, let serial), .snapshotNamed(_, let serial):
             serial
-        case .spare, .recycling, .removal, .snapshotRead, .rereading, .identityWhole, .identityNamed:
+        case .spare, .recycling, .removal, .snapshotRead, .rereading, .identityWhole, .identityNamed, .rewritten:
             nil
         }
     }

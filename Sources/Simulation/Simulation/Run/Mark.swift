@@ -13,6 +13,10 @@ public enum Mark: UInt8, CaseIterable, Hashable, Sendable {
     case rotFound
     /// … and replaced the file.
     case rotMended
+    /// A member rewrote files that had compacted values, …
+    case valuesErased
+    /// … or lost power during a rewrite.
+    case powerLostInRewrite
     /// The newest snapshot of a member was damaged, while the previous one and the log since then were intact.
     case snapshotReplaceable
     /// A member learned from another one that its disk had been set back to an earlier copy.

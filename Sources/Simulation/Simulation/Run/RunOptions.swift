@@ -28,6 +28,8 @@ public struct RunOptions: Sendable {
     var removesRequestIDs: Bool
     /// Whether clients send the newest revision that they have seen with each local read, so that these reads never go back in time.
     var carriesRevisions: Bool
+    /// Whether members rewrite their files again and again.
+    var rewritesFiles: Bool { !profile.isWhole && profile != .light && seed % 13 == 12 && permissions.users == 0 }
     /// When members restart with a newer release; nil if all run the same release all the time.
     var upgrade: UpgradePlan?
     package var baseline: BaselineConditions
@@ -80,6 +82,7 @@ public struct RunOptions: Sendable {
             return
         }
         if profile == .light { lighten() }
+        if rewritesFiles { keyValue.compactions = 20 }
         plan = FaultPlan.draw(for: self, &random)
         if profile != .light, let corruption = BitRotPlan(faultNanoseconds: faultNanoseconds, seed: seed) {
             replica.scrubTicks = corruption.scrubTicks

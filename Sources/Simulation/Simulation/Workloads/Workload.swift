@@ -37,7 +37,7 @@ extension Workload {
 final class Workloads {
     /// Workloads begin and are checked in this order.
     static let types: [any Workload.Type] = [
-        KeyValueWorkload.self, WatchWorkload.self, LeaseWorkload.self, PermissionWorkload.self,
+        KeyValueWorkload.self, WatchWorkload.self, LeaseWorkload.self, PermissionWorkload.self, RewriteWorkload.self,
     ]
 
     let all: [any Workload]
@@ -47,12 +47,14 @@ final class Workloads {
     // Workloads that others need.
     let keyValue: KeyValueWorkload
     let permissions: PermissionWorkload?
+    let rewrites: RewriteWorkload?
 
     init(_ world: World) {
         all = Self.types.compactMap { $0.init(world) }
         guard let keyValue = all.first as? KeyValueWorkload else { unreachable("every run has the first workload") }
         self.keyValue = keyValue
         permissions = all.compactMap { $0 as? PermissionWorkload }.first
+        rewrites = all.compactMap { $0 as? RewriteWorkload }.first
     }
 
     func deactivate() { areActive = false }

@@ -185,13 +185,14 @@ extension World {
         case .damageRepaired:
             marks.hit(.rotMended)
             consensus.disks.confirmRepair(of: member)
+        case .filesRewritten: workloads.rewrites?.checkFiles(of: member)
         case .diskSetBack(let end, let before, _):
             log("m\(member.index + 1) learns that its disk was set back from \(before) to \(end)")
             marks.hit(.setBackNoticed)
         case .abstaining: marks.hit(.forgottenVotesAwaited)
         case .leadershipChanged, .leaderMoved, .commitsStalled, .commitsResumed, .configurationChanged, .registered,
             .snapshotStarted, .snapshotFailed, .diskRecovered, .committed,
-            .diskSlow,
+            .diskSlow, .rewriteFailed,
             .waitingForAdmission, .initialStateDiffers, .entriesRecovered, .repairStalled, .statesDiffer:
             break
         case .logRepaired(let end):
@@ -233,6 +234,7 @@ extension World {
     func losePower(_ member: SimulatedMember, isBetweenOperations: Bool = false) {
         guard !member.isDown else { return }
         if member.recovery != nil { marks.hit(.powerLostInRecovery) }
+        if member.process?.replica.isRewritingFiles == true { marks.hit(.powerLostInRewrite) }
         if member.isUp, member.facts.isLeader, member.facts.last > member.facts.commit {
             marks.hit(.leaderLostUncommitted)
         }

@@ -1,0 +1,36 @@
+internal import Coordination
+internal import Raft
+internal import Storage
+
+/// Replaces the member's files, so that they have nothing that the state no longer has. `Storage` decides which snapshots that takes.
+extension ReplicaNode {
+    /// The entry that this member has requested, so that the next snapshot of a rewrite has another index.
+    struct RequestedEntry: Sendable {
+        var after: LogIndex
+        var tick: UInt64
+    }
+
+    /// Whether ``Input/rewriteFiles`` has no result yet.
+    public var isRewritingFiles: Bool { storage.isRewriting }
+
+    mutating func beginRewrite(_ effects: inout Effects) {
+        guard !isRewritingFiles else { return }
+        // The first commands of an unfinished entry show in the state already.
+        record(storage.step(.rewrite(isApplyUnfinished ? appliedIndex.next : appliedIndex)), &effects)
+    }
+
+    /// An idle log lacks the entry that the next snapshot needs. A request that is lost is repeated after an election timeout.
+    mutating func extendLogForRewrite(_ effects: inout Effects) {
+        guard let wanted = storage.rewriteIndex, raft.lastIndex < wanted, mode == .serving, let leader = reachableLeader
+        else { return }
+        if let last = entryForRewrite, last.after == raft.lastIndex, ticks < last.tick + UInt64(options.electionTicks) {
+            return
+        }
+        entryForRewrite = RequestedEntry(after: raft.lastIndex, tick: ticks)
+        if leader != id {
+            forwardOwn(.stamp, to: leader, &effects)
+        } else if mayEndByTime {
+            _ = proposeOwn(.stamp, &effects)
+        }
+    }
+}
