@@ -14,8 +14,22 @@ package struct ClusterHealth {
         package var isLongUnheard = false
         /// The error of a request to it.
         package var error: String?
+        /// The last ``MemberReport/rewrittenErasure`` that the observer has received.
+        package var rewrittenErasure: UInt64 = 0
 
         package init(_ overview: MemberOverview) { self.overview = overview }
+    }
+
+    /// The last log entry that has erased data.
+    package struct Erasure {
+        package var index: UInt64
+        package var revision: Int64
+        /// Follows the revision in texts.
+        package var time: String
+
+        package init(index: UInt64, revision: Int64, time: String) {
+            (self.index, self.revision, self.time) = (index, revision, time)
+        }
     }
 
     package struct Problem {
@@ -54,6 +68,7 @@ package struct ClusterHealth {
     /// A log entry that was committed when they were asked, so that each must have applied it; 0 for none.
     package var requiredIndex: UInt64 = 0
     package var isEtcd = false
+    package var lastErasure: Erasure?
 
     package init(observer: String, members: [Member], leader: String?) {
         (self.observer, self.members, self.leader) = (observer, members, leader)
@@ -66,7 +81,7 @@ package struct ClusterHealth {
         }
         all += leadership + alarms.map(problem)
         all += Advice.blockedLinks(among: members.filter(runs).map(\.overview)).map { Problem(kind: .link, text: $0) }
-        all += members.flatMap(problems) + releases
+        all += members.flatMap(problems) + releases + members.flatMap(notes)
         all += stuckWork.compactMap { work in
             Problem.Kind(rawValue: work.kind).map {
                 Problem(kind: $0, severity: work.severity, text: work.text, work: work)
@@ -86,6 +101,7 @@ package struct ClusterHealth {
         overview.findings = problems.map { $0.work ?? Finding($0.severity, $0.text) }
         overview.severity = overview.findings.first?.severity ?? .ok
         (overview.members, overview.writeOutage) = (members.map(\.overview), isWriteOutage)
+        overview.erasureRevision = lastErasure?.revision ?? 0
         overview.summary = summary(overview.severity)
     }
 
@@ -192,6 +208,21 @@ package struct ClusterHealth {
             add(.store, "the store of \(name) is \(percent) % full. \(Advice.nearlyFull)")
         }
         return found
+    }
+
+    /// Where erased data still is. That is expected for a while, so it changes no exit code.
+    private func notes(on member: Member) -> [Problem] {
+        let (name, report) = (member.overview.name, member.overview.report)
+        var texts = report?.notes.map { "\(name) reports: \($0)" } ?? []
+        if let erasure = lastErasure, member.hasStarted, member.rewrittenErasure < erasure.index {
+            let since = "since the erasure at revision \(erasure.revision)\(erasure.time)"
+            let text =
+                report == nil
+                ? "\(name) is not known to have rewritten its files \(since). Start it and run `holdfast defrag --cluster`, or remove it and delete its data directory."
+                : "\(name) has not rewritten its files \(since). It does so within a day, or at once with: holdfast defrag --cluster"
+            texts.insert(text, at: 0)
+        }
+        return texts.map { Problem(kind: .member, member: name, severity: .ok, text: $0) }
     }
 
     /// A problem that stops one member is critical only if too few other voters are left.

@@ -24,6 +24,19 @@ import Testing
         return overview
     }
 
+    @Test("members that have not rewritten their files since the last erasure are notes, also one that is down")
+    func erasure() {
+        var health = health { $0.lastErasure = ClusterHealth.Erasure(index: 40, revision: 7, time: "") }
+        (health.members[0].rewrittenErasure, health.members[1].rewrittenErasure) = (40, 39)
+        health.members[0].overview.report?.notes = ["a copy"]
+        expect(health, "0 m1 reports: a copy", "0 m2 has not rewritten", "0 m3 has not rewritten")
+        #expect(overview(health).severity == .ok)
+        for place in 1...2 { health.members[place].overview.report = nil }
+        health.members[1].rewrittenErasure = 40
+        let notes = overview(health).findings.filter { $0.severity == .ok }.map { $0.text.prefix(15) }
+        #expect(notes == ["m1 reports: a c", "m3 is not known"])
+    }
+
     /// Each beginning has the severity as a number.
     private func expect(_ health: ClusterHealth, _ beginnings: String..., at place: SourceLocation = #_sourceLocation) {
         let found = overview(health).findings.map { "\($0.severity.rawValue) \($0.text)" }

@@ -36,6 +36,7 @@ final class FixedMemberFacts: MemberFacts {
     var backupsBeingSent = 0
     var backupProblems: [String] = []
     func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview { ClusterOverview() }
+    func rewriteFiles(then completion: @escaping (String?) -> Void) { completion(nil) }
     func sendToPeers(loadReport: UnsafeRawBufferPointer) {}
 }
 

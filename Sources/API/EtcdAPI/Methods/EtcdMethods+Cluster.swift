@@ -35,7 +35,7 @@ extension AnyMethod {
         access: .anyUser, effect: .read, needs: [])
     public static let defragment = Method<DefragmentRequest, DefragmentResponse>(
         "/etcdserverpb.Maintenance/Defragment", .unary, json: .etcd(["/v3/maintenance/defragment"]), page: .none,
-        access: .root, effect: .plainWrite, needs: .read.subtracting([.noCorruptAlarm, .current]))
+        access: .root, effect: .plainWrite, needs: .read.subtracting([.noCorruptAlarm, .current, .voter, .noMigration]))
     public static let hash = Method<HashRequest, HashResponse>(
         "/etcdserverpb.Maintenance/Hash", .unary, json: .etcd(["/v3/maintenance/hash"]), page: .none,
         access: .root, effect: .read, needs: .read.subtracting([.noCorruptAlarm, .current]))

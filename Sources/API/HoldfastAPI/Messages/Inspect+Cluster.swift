@@ -68,6 +68,8 @@ public struct ClusterOverview: DescribedMessage {
     public var exact = false
     /// With `exact`: not empty while a member has not reported or caught up, or knows no leader. Repeat the request with this as its `from`, for a few seconds.
     public var next: [UInt8] = []
+    /// The revision of the last erasure; 0 if there was none.
+    public var erasureRevision: Int64 = 0
 
     public init() {}
 
@@ -78,6 +80,7 @@ public struct ClusterOverview: DescribedMessage {
         .messages(6, "traffic", \.traffic), .messages(7, "events", \.events), .string(8, "user", \.user),
         .uint64(9, "unix_seconds", \.unixSeconds), .bool(10, "write_outage", \.writeOutage),
         .string(11, "leader_reason", \.leaderReason), .bool(12, "exact", \.exact), .bytes(13, "next", \.next),
+        .int64(14, "erasure_revision", \.erasureRevision),
     ]
 }
 
@@ -188,6 +191,11 @@ public struct MemberReport: DescribedMessage {
     public var echo: UInt64 = 0
     /// Asks the receiver for its report at once.
     public var wantsReport = false
+    /// The log index of the last erasure before the member last rewrote its files, and the compacted revision then; 0 for none.
+    public var rewrittenErasure: UInt64 = 0
+    public var rewrittenRevision: Int64 = 0
+    /// What an operator should know and is no problem, such as other copies of erased data.
+    public var notes: [String] = []
 
     public init() {}
 
@@ -205,7 +213,8 @@ public struct MemberReport: DescribedMessage {
         .bool(18, "lists_unheard", \.listsUnheard), .string(19, "slowness", \.slowness), .string(20, "usage", \.usage),
         .string(21, "mirror", \.mirror), .strings(22, "peer_urls", \.peerURLs),
         .strings(23, "former_urls", \.formerURLs), .uint64(24, "sent_at", \.sentAt), .uint64(25, "echo", \.echo),
-        .bool(26, "wants_report", \.wantsReport),
+        .bool(26, "wants_report", \.wantsReport), .uint64(27, "rewritten_erasure", \.rewrittenErasure),
+        .int64(28, "rewritten_revision", \.rewrittenRevision), .strings(29, "notes", \.notes),
     ]
 }
 

@@ -6,6 +6,10 @@ internal import JSON
 
 /// `check`: reports the problems of a cluster.
 struct CheckCommand: CheckingCommand {
+    private static let mirror = Flag(
+        "mirror", .endpoints,
+        "client addresses of a mirror of this cluster: also name its members that still have erased data")
+
     static let entry = CommandEntry(
         "check", ["[perf|datascale]"], "find problems of a cluster, or test its performance",
         details: """
@@ -13,7 +17,7 @@ struct CheckCommand: CheckingCommand {
             with critical problems: the cluster rejects requests. `check perf` writes for a minute, as `etcdctl check perf` does, and fails if the cluster is too slow. `check datascale` writes
             keys of 1 KiB and prints how much memory the first endpoint needs for them. Both delete their keys at the end, also after Ctrl-C.
             """,
-        flags: CheckLoad.flags + [CheckPerformanceCommand.duration],
+        flags: [mirror] + CheckLoad.flags + [CheckPerformanceCommand.duration],
         examples: [
             .init("check --endpoints 10.0.0.1:2379", "one member that responds is enough"),
             .init("check perf --load m", "test whether the cluster reaches 1000 writes per second"),
@@ -30,7 +34,9 @@ struct CheckCommand: CheckingCommand {
         }
     }
 
-    init(_ line: ParsedArguments) throws(UsageError) {}
+    private let mirror: [String]?
+
+    init(_ line: ParsedArguments) throws(UsageError) { mirror = try line.value(of: Self.mirror) }
 
     func run(in context: CommandContext) async throws -> ExitCode {
         var survey = await ClusterSurvey(context)
@@ -61,7 +67,30 @@ struct CheckCommand: CheckingCommand {
                 overview.findings += notes.map { Finding(.ok, $0) }
             }
         }
+        if let mirror { overview.findings += try await findings(onMirror: mirror, of: overview, context) }
         return try show(overview.findings, of: overview, context)
+    }
+
+    /// A cluster does not know its mirrors, and a mirror does not know the erasures of its first site. Both have the same revisions.
+    private func findings(onMirror endpoints: [String], of first: ClusterOverview, _ context: CommandContext)
+        async throws -> [Finding]
+    {
+        let addresses = endpoints.joined(separator: ",")
+        let members: [MemberOverview]
+        do {
+            members = try await context.withClient(of: endpoints) { try await ClusterSurvey.settledOverview($0) }
+                .members
+        } catch let error as HoldfastError {
+            return [Finding(.warning, "the mirror at \(addresses) cannot be checked: \(error.message)")]
+        }
+        guard !Advice.mirrorState(among: members).isEmpty else {
+            return [Finding(.warning, "the cluster at \(addresses) is not a mirror. Correct --mirror.")]
+        }
+        let names = members.filter { $0.report?.rewrittenRevision ?? 0 < first.erasureRevision }.map(\.name)
+        guard !names.isEmpty else { return [] }
+        let text =
+            "the mirror may have erased data in the files of \(names.joined(separator: ", ")). When `holdfast mirror status` shows revision \(first.erasureRevision) or a later one, run: holdfast defrag --cluster --endpoints \(addresses)"
+        return [Finding(.ok, text)]
     }
 
     /// For endpoints of several clusters.

@@ -167,7 +167,7 @@ struct ClusterSurvey {
         return View(status: status, overview: overview, identity: .init(cluster: status.cluster, history: history))
     }
 
-    private static func settledOverview(_ client: HoldfastClient) async throws -> ClusterOverview {
+    static func settledOverview(_ client: HoldfastClient) async throws -> ClusterOverview {
         var (request, pause) = (InspectRequest(), Duration.milliseconds(1))
         request.exact = true
         var overview: ClusterOverview = try await client.ask(.inspectCluster, request)

@@ -92,7 +92,9 @@ enum AtomicDirectorySwap {
     /// Other files, such as a key for tokens, stay where they are.
     private static func belongsToMember(_ item: DirectoryItem) -> Bool {
         let others =
-            MemberIdentity.fileNames + [StaleDirectoryMarker.name, FormerPeersMarker.name, FormerPeerURLs.fileName]
+            MemberIdentity.fileNames + [
+                StaleDirectoryMarker.name, FormerPeersMarker.name, FormerPeerURLs.fileName, RewriteRecord.fileName,
+            ]
         return item.kind == .file && (FileName(item.name).belongsToLog || others.contains(item.name))
             || MemberFolder.hasEtcdFiles([item])
     }

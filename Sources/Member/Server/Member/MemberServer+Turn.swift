@@ -185,6 +185,8 @@ extension MemberServer {
             log.info(
                 "replaced the damaged file: its data is durable again",
                 ["file": .text(damage.file.rawValue), "offset": .count(damage.offset)])
+        case .filesRewritten(let index): rewriter.rewritten(through: index)
+        case .rewriteFailed: rewriter.failed()
         case .diskFull(let failure):
             log.error(
                 "disk full: rejecting writes; acknowledged data is safe. Free disk space to continue.",

@@ -53,6 +53,7 @@ final class MemberServer {
 
     private(set) lazy var ports = ClientPorts(self)
     private(set) lazy var reporter = ClusterReporter(self)
+    private(set) lazy var rewriter = FileRewriter(self)
     private(set) lazy var page = WebPageServer(self)
     var dialedURLs: [MemberID: [String]] = [:]
     lazy var formerURLs = FormerPeerURLs(in: process.folder)
@@ -115,6 +116,7 @@ final class MemberServer {
         ports.everySecond()
         host.everySecond()
         backups?.everySecond()
+        rewriter.everySecond()
         reporter.sendReports()
         process.limitChanges.observeUsage?(host.usageOfCalls())
     }
@@ -209,6 +211,7 @@ final class MemberServer {
         host.stop()
         json.stop()
         reporter.stop()
+        rewriter.stop()
         backups?.stop()
     }
 }
@@ -217,6 +220,8 @@ extension MemberServer: MemberFacts {
     var backupsBeingSent: Int { sessions.grpc.values.reduce(0) { $0 + $1.backups } }
 
     var backupProblems: [String] { backups?.problems ?? [] }
+
+    func rewriteFiles(then completion: @escaping (String?) -> Void) { rewriter.request(completion) }
 
     func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview {
         reporter.overview(request, stuckWork: stuckWork)

@@ -56,8 +56,9 @@ struct MetricsPage: MemberPart {
         writePeers(&text)
         writeWatches(&text)
         member.disk.logTimes.write(&text)
-        // Unused space is released continuously, so there is nothing to defragment.
-        text.single("etcd_disk_defrag_inflight", .gauge, "Always 0: the store needs no defragmentation.", 0)
+        text.single(
+            "etcd_disk_defrag_inflight", .gauge, "1 while this member rewrites its snapshots and its log, otherwise 0.",
+            host.node.isRewritingFiles ? 1 : 0)
         metrics.timeliness.write(&text)
         metrics.snapshots.write(&text)
         text.single(

@@ -13,6 +13,8 @@ struct ClusterObserver {
     private var reports: [MemberID: (report: MemberReport, at: Instant)] = [:]
     /// When the last one arrived. This outlasts a lost connection to the member, which says nothing about the other direction.
     private var heardAt: [MemberID: Instant] = [:]
+    /// The last ``MemberReport/rewrittenErasure`` of each member. It stays true while the member is down.
+    private(set) var rewrittenErasures: [MemberID: UInt64] = [:]
     private var counts = TrafficCounts()
     private var seconds: UInt64 = 0
     private(set) var traffic: [TrafficSample] = []
@@ -20,6 +22,7 @@ struct ClusterObserver {
 
     mutating func take(_ report: MemberReport, from member: MemberID, at now: Instant) {
         (reports[member], heardAt[member]) = ((report, now), now)
+        rewrittenErasures[member] = report.rewrittenErasure
     }
 
     mutating func forget(_ member: MemberID) { reports[member] = nil }

@@ -21,7 +21,9 @@ final class ClusterReporter: MemberPart {
     /// See ``InjectedLinkFaults/descriptions``.
     var injectedFaults: [String] = []
     private(set) var diskFreeBytes: Int?
-    /// Measures it. A file system that hangs must not stop the event loop.
+    /// The names of the folders with this member's former files.
+    private(set) var formerFolders: [String] = []
+    /// Measures both. A file system that hangs must not stop the event loop.
     private var thread: WorkerThread?
 
     private var hasReportedOutOfMemory = false
@@ -164,6 +166,7 @@ final class ClusterReporter: MemberPart {
             injectedFaults, node.isWriteOutage, stuckWork
         )
         (health.isExact, health.requiredIndex) = (rollCall != nil, rollCall?.requiredIndex ?? 0)
+        health.lastErasure = lastErasure
         return health
     }
 
@@ -206,6 +209,7 @@ final class ClusterReporter: MemberPart {
         var described = ClusterHealth.Member(overview)
         described.peerURLs = node.raft.configuration.addresses.first { $0.member == member }?.peerURLs ?? []
         described.hasStarted = published != nil
+        described.rewrittenErasure = overview.report?.rewrittenErasure ?? observer.rewrittenErasures[member] ?? 0
         described.isLongUnheard = unheardSince[member].map { $0 + ClusterObserver.reportLifetime <= loop.now } ?? false
         return described
     }
@@ -279,6 +283,7 @@ final class ClusterReporter: MemberPart {
         }
         report.formerURLs = member.addressSearch.formerURLsInUse
         report.backupUnixSeconds = UInt64(clamping: member.backups?.schedule.lastGood ?? 0)
+        describeErasure(in: &report)
         return report
     }
 
@@ -290,15 +295,17 @@ final class ClusterReporter: MemberPart {
             try? Self.measureDisk(at: path)
         } then: { [unowned self] disk in
             diskFreeBytes = disk?.free
-            guard let own = disk?.own, let diskFreeBytes else { return }
+            guard let items = disk?.items, let diskFreeBytes else { return }
+            formerFolders = items.map(\.name).filter { $0.hasPrefix(Self.formerFilesPrefix) }.sorted()
+            let own = items.reduce(0) { $0 + $1.size }
             host.enqueue(notice: .diskMeasured(bytes: own + diskFreeBytes))
         }
     }
 
-    /// `own` is the size of the member's files; nil if they could not be listed.
-    private static func measureDisk(at path: String) throws(SystemError) -> (free: Int, own: Int?) {
+    /// `items` are the member's files; nil if they could not be listed.
+    private static func measureDisk(at path: String) throws(SystemError) -> (free: Int, items: [DirectoryItem]?) {
         let directory = try Directory.open(path)
-        return (try directory.freeBytes(), (try? directory.items())?.reduce(0) { $0 + $1.size })
+        return (try directory.freeBytes(), try? directory.items())
     }
 }
 

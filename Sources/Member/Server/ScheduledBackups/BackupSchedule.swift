@@ -23,6 +23,12 @@ struct BackupSchedule {
     /// The number of the interval of a moment.
     var period: @Sendable (Int64) -> Int64 { { [offset, interval] in ($0 - offset) / interval } }
 
+    /// From when on the newer backups displace one of this time.
+    func expiry(ofBackupAt time: Int64, keeping count: Int) -> Int64 {
+        // The time of a backup is rounded up.
+        (period(time - 1) + Int64(count)) * interval + offset
+    }
+
     func isDue(at now: Int64) -> Bool {
         // Members that start together have no backup, or an outdated one.
         guard abs(now - started) >= min(offset, 30 * Int64(place.position)) else { return false }

@@ -60,6 +60,8 @@ final class ScheduledBackups {
     private var phase = Phase.scanning
     private(set) var schedule: BackupSchedule
     private(set) var metrics = BackupMetrics()
+    /// The backups in the folder when it was last listed, oldest first.
+    private var stored: [ArchiveFolder.Backup] = []
 
     /// The entries that are collected, up to `chunk.lastIndex`; nil during a gap.
     private var chunk: LogChunk?
@@ -104,14 +106,17 @@ final class ScheduledBackups {
             let folder = first.latest
             shared.appender.withLock { $0 = LogAppender(folder, closesFiles: settings.logSeconds != nil) }
             if folder.marksPending { folder.removeStrayMarkers() }
-            let last = try? folder.backups().last
+            let backups = (try? folder.backups()) ?? []
+            let last = backups.last
             // With the log alone, a new key or a new command could restore nothing. Nor could the old ones, if they come back.
             let isNew = (last == nil ? "" : folder.destination) != settings.destination
             if isNew, last != nil { folder.record(destination: "changing\n") }
-            return (folder, last?.unixSeconds, try? folder.end(), isNew, folder.timeline)
-        } then: { [unowned self] opened, time, end, isNew, recorded in
-            (folder, hasNewDestination, timeline) = (opened, isNew, recorded)
-            (phase, schedule.lastGood, schedule.hasGap) = (.idle, time, end == nil || hasNewDestination)
+            return (folder, backups, try? folder.end(), isNew, folder.timeline)
+        } then: { [unowned self] opened, backups, end, isNew, recorded in
+            (folder, stored, hasNewDestination, timeline) = (opened, backups, isNew, recorded)
+            (phase, schedule.lastGood, schedule.hasGap) = (
+                .idle, backups.last?.unixSeconds, end == nil || hasNewDestination
+            )
             guard let end else { return }
             guard end > ownEnd else { return beginCollecting(after: end) }
             phase = .ahead(end: end)
@@ -241,6 +246,19 @@ final class ScheduledBackups {
 
     // MARK: The log
 
+    /// Calls `completion` when the folder has the entries that are applied now, or they are in a gap.
+    @_optimize(none)
+    func flushLog(then completion: @escaping () -> Void) {
+        func flush() {
+            collect()
+            writeChunk()
+            closeLog()
+            submit(to: logThread, {}, then: { completion() })
+        }
+        // Just after a start, the end of the folder's log is not known yet.
+        if chunk == nil, phase == .scanning { submit(to: backupThread, {}, then: { flush() }) } else { flush() }
+    }
+
     private func beginCollecting(after index: UInt64) {
         (chunk, chunkBytes) = (LogChunk(), 0)
         chunk?.lastIndex = index
@@ -331,6 +349,13 @@ final class ScheduledBackups {
 
     // MARK: Backups
 
+    /// The newest backup from before this entry, and when it will be deleted; nil if there is none.
+    func lastBackup(before index: UInt64) -> (path: String, expiry: Int64)? {
+        stored.last { $0.index < index }.map {
+            ("\(folder.path)/\($0.name)", schedule.expiry(ofBackupAt: $0.unixSeconds, keeping: settings.keep))
+        }
+    }
+
     /// A replaced disk or a clean-up job leaves a log from which nothing can be restored. A command may move the files away.
     private func checkLastBackupExists() {
         guard phase == .idle, !isProving, !schedule.hasGap, settings.command == nil, let time = schedule.lastGood else {
@@ -338,9 +363,10 @@ final class ScheduledBackups {
         }
         phase = .scanning
         submit(to: backupThread) { [folder] in
-            (try? folder.backups())?.filter { $0.unixSeconds >= time }.map(\.index).max().map(folder.lacksClosedLog)
-        } then: { [unowned self] (lacksLog: Bool?) in
-            phase = .idle
+            let backups = (try? folder.backups()) ?? []
+            return (backups, backups.filter { $0.unixSeconds >= time }.map(\.index).max().map(folder.lacksClosedLog))
+        } then: { [unowned self] (backups: [ArchiveFolder.Backup], lacksLog: Bool?) in
+            (phase, stored) = (.idle, backups)
             if lacksLog == true { noteGap("a file of the log is no longer in \(folder.path)") }
             guard lacksLog == nil else { return }
             metrics.isBackupMissing = true
@@ -395,6 +421,7 @@ final class ScheduledBackups {
     @_optimize(none)
     private func saved(_ backup: ArchiveFolder.Backup, after nanoseconds: UInt64) {
         (metrics.failure, metrics.isBackupMissing) = (nil, false)
+        stored.append(backup)
         member.log.info(
             "backup verified",
             ["file": .text("\(folder.path)/\(backup.name)"), "ms": .unsigned(nanoseconds / 1_000_000)])
@@ -408,9 +435,10 @@ final class ScheduledBackups {
     private func prune(recording destination: String? = nil) {
         submit(to: backupThread) { [folder, keep = settings.keep, period = schedule.period] in
             if let destination { folder.record(destination: destination) }
-            return Result { () throws(ArchiveError) in try folder.prune(keeping: keep) { period($0 - 1) } }
-        } then: { [unowned self] pruned in
-            phase = .idle
+            let pruned = Result { () throws(ArchiveError) in try folder.prune(keeping: keep) { period($0 - 1) } }
+            return (pruned, try? folder.backups())
+        } then: { [unowned self] (pruned: Result<Int, ArchiveError>, backups: [ArchiveFolder.Backup]?) in
+            (phase, stored) = (.idle, backups ?? stored)
             if case .success(let count) = pruned, count > 0 {
                 member.log.warn("deleted old files that --backup-command has not stored", ["files": .count(count)])
             } else if case .failure(let error) = pruned {

@@ -158,7 +158,7 @@ extension FlagTable {
 extension FlagTable {
     private static let noBackend = "there is no database file: the store is in memory and its log on disk"
     private static let noBatches = "a compaction is one step in memory"
-    private static let noDefragmentation = "there is nothing to defragment"
+    private static let noDefragmentation = "members free disk space by themselves, and serve during `defrag`"
     private static let ownTidying = "unused snapshots and log segments are deleted automatically"
     private static let retainedBySize = "the log that is kept for followers is fixed: 16 MiB or 50,000 entries"
 

@@ -10,6 +10,9 @@ public protocol MemberFacts: AnyObject {
     /// What is wrong with the scheduled backups.
     var backupProblems: [String] { get }
 
+    /// Rewrites the member's snapshots and log. The completion gets nil, or the reason why that has not happened.
+    func rewriteFiles(then completion: @escaping (String?) -> Void)
+
     /// The cluster as this member sees it, from the reports of its peers.
     ///
     /// - Parameter stuckWork: the findings about deadlocks and stalls that the caller may read.

@@ -18,6 +18,7 @@ internal import ServerConfiguration
 final class MaintenanceService: Service {
     unowned let member: ServiceHost
     var hashings: [Hashing] = []
+    var defragmentations = Defragmentations()
 
     init(_ member: ServiceHost) { self.member = member }
 
@@ -25,8 +26,7 @@ final class MaintenanceService: Service {
         [
             Route(.alarm, alarm), Route(.moveLeader, moveLeader),
             .returning(.status, { [self] _, call throws(RequestError) in status(call.memberFacts) }),
-            // Does nothing: unused space is released continuously.
-            .returning(.defragment, { _, _ throws(RequestError) in DefragmentResponse() }),
+            Route(.defragment) { [self] _, call throws(RequestError) in try defragment(call) },
             Route(.hash) { [self] _, call throws(RequestError) in try hash(at: nil, call) },
             Route(.hashKV) { [self] request, call throws(RequestError) in try hash(at: Revision(request.revision), call)
             },
@@ -35,7 +35,11 @@ final class MaintenanceService: Service {
         ]
     }
 
-    func cancelled(_ call: Call) { hashings.removeAll { $0.call == call } }
+    func cancelled(_ call: Call) {
+        hashings.removeAll { $0.call == call }
+        defragmentations.served?.removeAll { $0 == call }
+        defragmentations.waiting.removeAll { $0 == call }
+    }
 
     func endTurn() { advanceHashings() }
 

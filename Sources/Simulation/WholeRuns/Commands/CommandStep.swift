@@ -206,7 +206,7 @@ struct CommandStep: Sendable {
             defrag --cluster --data-dir
             """
         ) { $0.survey($1) },
-        call(3, needsRoot: true, "check; top --once") { $0.diagnose($1) },
+        call(3, needsRoot: true, "check --mirror; top --once") { $0.diagnose($1) },
         script(1, "member list") { try await $0.listMembers() },
         call(3, "help; completion bash; completion zsh; completion fish; version") { $0.explain($1) },
     ]

@@ -59,7 +59,16 @@ extension CommandWorkload {
         }
     }
 
-    func diagnose(_ worker: Worker) -> CommandLineCall { worker.happens(oneIn: 2) ? check(worker) : top(worker) }
+    func diagnose(_ worker: Worker) -> CommandLineCall {
+        worker.happens(oneIn: 2) ? check(worker) : worker.happens(oneIn: 4) ? checkAsMirror(worker) : top(worker)
+    }
+
+    /// A cluster that serves clients must never pass as a mirror without erased data.
+    private func checkAsMirror(_ worker: Worker) -> CommandLineCall {
+        let own = worker.client.configuration.endpoints.joined(separator: ",")
+        return CommandLineCall(["check", "--mirror=\(own)"], formats: [.json]) { _, _ in [1, 2].map { .init(code: $0) }
+        }
+    }
 
     /// `check` must not overlook a member that does not run, and must not blame one in a healthy cluster.
     fileprivate func check(_ worker: Worker) -> CommandLineCall {

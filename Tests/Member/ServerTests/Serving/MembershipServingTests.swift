@@ -254,7 +254,7 @@ import TimeTestKit
         }
     }
 
-    @Test("there is nothing to defragment, and nothing older to go back to")
+    @Test("the response of Defragment is empty, and there is nothing older to go back to")
     func upkeep() throws {
         try ServedCluster.with(places: 1) { cluster in
             try grow(cluster, to: 1)

@@ -174,7 +174,7 @@ def learner(both):
         m.get("name") == b"m1" for m in grpc_of(side[0]).call(C + "MemberList", {})[1][0]["members"]))
     both.wait("the learner has caught up", lambda side: status_of(side[1]).get("raftAppliedIndex") == status_of(side[0])["raftIndex"])
     for method, request in ((KV + "Range", {"key": b"a"}), (KV + "Put", {"key": b"a"}), (KV + "Txn", {}), (C + "MemberList", {}),
-                            (C + "MemberRemove", {"ID": NOBODY}), (M + "MoveLeader", {}), (M + "Defragment", {}),
+                            (C + "MemberRemove", {"ID": NOBODY}), (M + "MoveLeader", {}),
                             ("/grpc.health.v1.Health/Check", {})):
         both.ask(1, method, lambda *_: request, "learner-code", f"{method} at a learner")
     both.ask(1, KV + "Range", lambda *_: {"key": b"a", "serializable": 1}, what="a serializable range at a learner")

@@ -1,0 +1,43 @@
+internal import BackupArchive
+internal import Coordination
+internal import HoldfastAPI
+internal import MVCC
+internal import Observability
+internal import Replica
+internal import Services
+
+/// Where the data of the last erasure still is.
+extension ClusterReporter {
+    /// The folders with a member's former files begin with this. An operator may need them, so no member deletes them.
+    static let formerFilesPrefix = "before-"
+
+    /// Adds what this member has rewritten, and its other copies.
+    @_optimize(none)
+    func describeErasure(in report: inout MemberReport) {
+        let covered = member.rewriter.record.covered
+        (report.rewrittenErasure, report.rewrittenRevision) = (covered.erasure, covered.keys)
+        if let problem = member.rewriter.problem { report.problems.append(Finding(.warning, problem)) }
+        guard let erasure = host.node.state.lastErasure else { return }
+        report.notes += formerFolders.map {
+            "\(member.process.folder)/\($0) may have erased data. Delete it when you no longer need it."
+        }
+        guard let backups = member.backups, let (path, expiry) = backups.lastBackup(before: erasure.index) else {
+            return
+        }
+        report.notes.append(
+            "its backups up to \(path) and their log have erased data. It deletes the last of them after \(Self.text(of: expiry))."
+        )
+    }
+
+    /// Nil if nothing was erased.
+    var lastErasure: ClusterHealth.Erasure? {
+        host.node.state.lastErasure.map {
+            let time = $0.unixNanoseconds == 0 ? "" : " (\(Self.text(of: Int64($0.unixNanoseconds / 1_000_000_000))))"
+            return ClusterHealth.Erasure(index: $0.index, revision: $0.revision.number, time: time)
+        }
+    }
+
+    private static func text(of unixSeconds: Int64) -> String {
+        Timestamp(millisecondsSince1970: unixSeconds * 1_000).text.dropLast(".000Z".count) + "Z"
+    }
+}
