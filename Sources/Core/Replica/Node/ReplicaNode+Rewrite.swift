@@ -27,7 +27,7 @@ extension ReplicaNode {
             return
         }
         entryForRewrite = RequestedEntry(after: raft.lastIndex, tick: ticks)
-        if leader != id {
+        if leader != id, mayLog(Command.stamp.encode()[...]) {
             forwardOwn(.stamp, to: leader, &effects)
         } else if mayEndByTime {
             _ = proposeOwn(.stamp, &effects)

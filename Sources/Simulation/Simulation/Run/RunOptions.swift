@@ -28,8 +28,10 @@ public struct RunOptions: Sendable {
     var removesRequestIDs: Bool
     /// Whether clients send the newest revision that they have seen with each local read, so that these reads never go back in time.
     var carriesRevisions: Bool
-    /// Whether members rewrite their files again and again.
-    var rewritesFiles: Bool { !profile.isWhole && profile != .light && seed % 13 == 12 && permissions.users == 0 }
+    /// Whether members rewrite their files again and again. The older release of an upgrade run lacks the entry that this takes.
+    var rewritesFiles: Bool {
+        !profile.isWhole && profile != .light && seed % 13 == 12 && permissions.users == 0 && upgrade == nil
+    }
     /// When members restart with a newer release; nil if all run the same release all the time.
     var upgrade: UpgradePlan?
     package var baseline: BaselineConditions
