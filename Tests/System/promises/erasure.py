@@ -93,7 +93,7 @@ def test_member_that_was_down(lab: Lab) -> None:
 def wait_for_record(member: Member) -> list[str]:
     """The numbers of the file `rewritten`, once the member waits for its turn."""
     record = member.files / "rewritten"
-    wait_until("the member records that a rewrite is due", lambda: record.exists() and record.read_text()[-3:] != " 0\n")
+    wait_until("a rewrite is waiting", lambda: record.exists() and record.read_text()[-3:] != " 0\n")
     return record.read_text().split()
 
 
@@ -123,7 +123,7 @@ def test_other_copies(lab: Lab) -> None:
     sh("holdfast defrag")
     expect("the backup log has the entries of the deleted files", markers_in(Path("backups")), ["marker-of-value"])
     wait_until("check names the former files", lambda: "before-import may have erased data" in notes(sh))
-    expect("check names the backup, and its end", bool(re.search(r"\.backup and their log .* after 20\d\d-", notes(sh))))
+    expect("check names the backup and its end", bool(re.search(r"\.backup and their log .* after 20\d\d-", notes(sh))))
     expect("check names the mirror", "the mirror may have erased data" in notes(sh, f"--mirror {second.endpoint}"))
 
     def is_mirror_rewritten() -> bool:

@@ -60,7 +60,7 @@ extension CommandWorkload {
     }
 
     func diagnose(_ worker: Worker) -> CommandLineCall {
-        worker.happens(oneIn: 2) ? check(worker) : worker.happens(oneIn: 4) ? checkAsMirror(worker) : top(worker)
+        worker.happens(oneIn: 2) ? check(worker) : worker.happens(oneIn: 2) ? checkAsMirror(worker) : top(worker)
     }
 
     /// A cluster that serves clients must never pass as a mirror without erased data.
