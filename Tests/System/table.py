@@ -102,7 +102,8 @@ PARTS = [
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
       for area, needs in {"locks": ["etcdctl"], "registries": ["curl"], "members": ["etcdctl"],
                           "copies": [*ETCD, "strace"], "users": ["openssl"], "topics": ["curl"], "moves": ETCD,
-                          "backups": [], "erasure": [], "clients": [], "positions": [], "relays": []}.items()),
+                          "backups": [], "erasure": [], "files": [], "clients": [], "positions": [],
+                          "relays": []}.items()),
     Part("promises-released", tests("promises/released.py"), after=[*RELEASE, "released-build"]),
     Part("command-line", tests("promises/command_line.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),

@@ -476,6 +476,16 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case undoDeletesUnasked = 923
     case importAcceptsTruncatedFile = 924
     case timeIncludesLaterWrites = 925
+    case erasureKeepsResults = 940
+    case erasureKeepsJournal = 941
+    case erasureKeepsRegistryHistory = 942
+    case erasureKeepsQuarantines = 943
+    case erasureKeepsAuditValues = 944
+    case erasureKeepsLastDeletion = 945
+    case erasedMessageStaysInHistory = 946
+    case erasedQuarantineIsIgnored = 947
+    case erasureForgetsRequestID = 948
+    case erasureTakesCurrentAuditValue = 949
     case rewriteKeepsSpare = 950
     case rewriteRecyclesSegment = 951
     case rewriteKeepsOlderSnapshot = 952

@@ -9,7 +9,7 @@ public final class ServiceTable {
         KVService.self, WatchService.self, LeaseService.self, ClusterService.self, MaintenanceService.self,
         AuthService.self, EtcdLocksService.self, HealthService.self, ReflectionService.self,
         OperationsService.self, KeysService.self, FencesService.self, FencedLocksService.self, TopicsService.self,
-        UniqueService.self,
+        UniqueService.self, ErasureService.self,
         PartitionsService.self, MigrationService.self, UpgradeService.self, InspectService.self, AuditService.self,
         QuotasService.self, QueuesService.self, BatchService.self,
     ]
@@ -54,6 +54,7 @@ public final class ServiceTable {
     let quotas: QuotasService
     let fencedLocks: FencedLocksService
     let topics: TopicsService
+    let erasure: ErasureService
     let queues: QueuesService
     let batches: BatchService
     let partitions: PartitionsService
@@ -78,6 +79,7 @@ public final class ServiceTable {
         quotas = Self.find(in: all)
         fencedLocks = Self.find(in: all)
         topics = Self.find(in: all)
+        erasure = Self.find(in: all)
         queues = Self.find(in: all)
         batches = Self.find(in: all)
         partitions = Self.find(in: all)

@@ -287,7 +287,7 @@ extension CallCheck {
             let positions: [[UInt8]] = shown.consumers.map {
                 topic.key(ofConsumer: Array($0.consumer.utf8)) + withUnsafeBytes(of: $0.offset.bigEndian, Array.init)
             }
-            let bytes: Int = messages.reduce(0) { $0 + $1.payload.count }
+            let bytes: Int = messages.reduce(0) { $0 + Int($1.payloadBytes) }
             let expected: [Int64] = [Int64(messages.count), messages.first?.offset ?? shown.next, Int64(bytes)]
             // Offsets jump in a new history.
             let isEnd = messages.last.map { $0.offset + 1 == shown.next || $0.revision.number <= keys.first } ?? true

@@ -4,7 +4,8 @@
     extension Mutation {
         var row: Row {
             let rows: [Row?] = [
-                coreRow, wholeRow, clientRow, lockRow, sweepRow, tenantRow, foundingRow, memoryRow, consumerRow,
+                coreRow, wholeRow, clientRow, lockRow, sweepRow, erasureRow, tenantRow, foundingRow, memoryRow,
+                consumerRow,
                 failoverRow, accessRow, requestRow,
             ]
             guard let row = rows.compactMap({ $0 }).first else { preconditionFailure("\(id) has no row") }

@@ -55,7 +55,8 @@ struct RunComposition: Sendable {
             var random = options.stream(named: kind.name)
             return random.draw(below: 100 * 100) < kind.percent * density
         }
-        return drawn + always
+        let erases = drawn.contains { $0.type == ErasureWorkload.self }
+        return drawn.filter { !erases || ErasureWorkload.company.contains($0.name) } + always
     }
 }
 
@@ -63,6 +64,7 @@ extension OperatorPlan {
     fileprivate func fits(_ type: any Workload.Type) -> Bool {
         // The first cluster stands in for etcd, which has no registries.
         if self == .migration { return type == KeyCallWorkload.self }
+        if type == ErasureWorkload.self { return self == .nothing }
         // A tiny store has no room for an audit log.
         return (keepsUsers || !type.needsAuthentication) && !(type == AuditWorkload.self && self == .fullStore)
     }
@@ -85,6 +87,7 @@ extension WorkloadKind {
             WorkloadKind("group-calls", GroupWorkload.self, percent: 16),
             WorkloadKind("recipe-calls", RecipeCallWorkload.self, percent: 18),
             WorkloadKind("commands", CommandWorkload.self, percent: 45),
+            WorkloadKind("erasure", ErasureWorkload.self, percent: 8),
             WorkloadKind("check", CheckWorkload.self, percent: 8),
             WorkloadKind("program", ProgramWorkload.self, percent: 22),
             WorkloadKind("leftovers", LeftoverWorkload.self, percent: 30),

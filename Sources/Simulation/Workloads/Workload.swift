@@ -102,6 +102,7 @@ package enum Promise: String, CaseIterable, Sendable {
     case oneState = "D1"
     case keptAsSaid = "D2"
     case backupsAreEncrypted = "D3"
+    case erasure = "D4"
     case partitionsRun = "A4"
     case messageOrder = "B1"
     case itemsDone = "Q1"

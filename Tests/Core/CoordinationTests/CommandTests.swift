@@ -51,7 +51,8 @@ import Testing
             .registry(
                 .topic(.configure(.audit, TopicRetention(messages: .max, bytes: .max, milliseconds: .max))), nil),
             .registry(.topic(.publish(.audit, Array(repeating: [], count: 1_024))), Transaction()),
-            .registry(.topic(.delete(.audit)), nil),
+            .registry(.topic(.delete(.audit)), nil), .registry(.topic(.erase(.audit, offset: .min)), nil),
+            .policy(.erase(ErasureCommand(through: Revision(.max), erasesAudit: true))),
             .registry(.unique(.change([])), nil),
             .registry(
                 .unique(

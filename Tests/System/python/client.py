@@ -894,6 +894,13 @@ def test_names_and_topics(lab: Lab) -> None:
     with holdfast.subscribe("orders") as messages:
         expect("offsets", holdfast.publish("orders", "a", b"", "c"), 1)
         expect("a subscriber", [next(messages).text for _ in range(3)], ["a", "", "c"])
+    holdfast.create_topic("erased")
+    holdfast.erase_message("erased", holdfast.publish("erased", "a", "b", "c", "d"))
+    holdfast.erase_message("erased", 3)
+    with holdfast.subscribe("erased", "oldest") as messages:
+        expect("a subscriber sees an erasure", [next(messages).erased for _ in range(4)], [True, False, True, False])
+    with holdfast.consume("erased", "reader") as messages:
+        expect("a consumer skips it", [next(messages).text, messages.next_batch()[0].text], ["b", "d"])
     with raises("a consumer fails", KeyError), holdfast.consume("orders", "eu/mailer", ttl=TTL) as messages:
         for message in messages:
             {"a": 1}[message.text]

@@ -3,7 +3,9 @@ enum SizeCheck {
     static let linesMax = 500
 
     /// Files of `Sources` that may be longer, with the reason. An unnecessary entry is a violation.
-    static let excused: [String: String] = [:]
+    static let excused: [String: String] = [
+        "Sources/Base/Mutations/Mutation.swift": "Swift cannot divide the cases of an enum among files"
+    ]
 
     static func violations(in repository: Repository, excused: [String: String] = excused) -> [String] {
         repository.sources.compactMap { file in

@@ -50,6 +50,8 @@ public struct PublishedMessage: DescribedMessage {
     public var milliseconds: UInt64 = 0
     /// The user who published the message; empty while authentication is off.
     public var user = ""
+    /// Whether an operator has erased the message. It has no payload and no user then.
+    public var erased = false
 
     public init() {}
 
@@ -57,13 +59,14 @@ public struct PublishedMessage: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .int64(2, "offset", \.offset), .int64(3, "revision", \.revision),
         .bytes(4, "payload", \.payload), .uint64(5, "milliseconds", \.milliseconds), .string(6, "user", \.user),
+        .bool(7, "erased", \.erased),
     ]
 
     /// Appends one element of ``SubscribeResponse/messages`` from borrowed memory, because many messages are sent to many subscribers.
     @inlinable @inline(__always)
     public static func encodeElement(
         topic: [UInt8], offset: Int64, revision: Int64, payload: UnsafeRawBufferPointer, milliseconds: UInt64,
-        user: [UInt8], to bytes: inout [UInt8]
+        user: [UInt8], erased: Bool = false, to bytes: inout [UInt8]
     ) {
         bytes.appendMessage(2) { message in
             message.appendField(1, topic)
@@ -72,6 +75,7 @@ public struct PublishedMessage: DescribedMessage {
             message.appendField(4, payload)
             message.appendField(5, milliseconds)
             message.appendField(6, user)
+            message.appendField(7, erased)
         }
     }
 }

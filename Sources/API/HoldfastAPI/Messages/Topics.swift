@@ -183,11 +183,31 @@ public struct DeleteTopicResponse: DescribedMessage {
     ]
 }
 
+/// Removes the payload of a message, also from the history of the registries. The message keeps its offset.
+public struct EraseMessageRequest: DescribedMessage {
+    public var topic = ""
+    public var offset: Int64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.EraseMessageRequest"
+    public static let fields: MessageFields<Self> = [.string(1, "topic", \.topic), .int64(2, "offset", \.offset)]
+}
+
+public struct EraseMessageResponse: DescribedMessage {
+    public var header: ResponseHeader?
+
+    public init() {}
+
+    public static let name = "holdfast.v1.EraseMessageResponse"
+    public static let fields: MessageFields<Self> = [.header(\.header)]
+}
+
 /// holdfast.v1.Topics.
 extension AnyMethod {
     static let ofTopics: [AnyMethod] = [
         .topicsConfigure, .topicsPublish, .topicsSubscribe, .topicsCommit, .topicsDescribe, .topicsDelete,
-        .topicsUpdate,
+        .topicsUpdate, .topicsErase,
     ]
 
     public static let topicsConfigure = Method<ConfigureTopicRequest, ConfigureTopicResponse>(
@@ -208,6 +228,9 @@ extension AnyMethod {
     public static let topicsDescribe = Method<DescribeTopicsRequest, DescribeTopicsResponse>(
         "/holdfast.v1.Topics/Describe", .unary, json: .standard, page: .events,
         access: .byContents, effect: .read, needs: .read)
+    public static let topicsErase = Method<EraseMessageRequest, EraseMessageResponse>(
+        "/holdfast.v1.Topics/Erase", .unary, json: .standard, page: .none,
+        access: .root, effect: .conditionalWrite, needs: .write)
     public static let topicsDelete = Method<DeleteTopicRequest, DeleteTopicResponse>(
         "/holdfast.v1.Topics/Delete", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)

@@ -7,6 +7,7 @@ extension AnyMethod {
         [
             ofKV, ofWatch, ofLease, ofCluster, ofMaintenance, ofAuth, ofLock, ofElection, ofOperations, ofBatches,
             ofKeys, ofFences, ofTopics, ofLocks, ofUnique, ofPartitions, ofMigration, ofUpgrade, ofInspect, ofAudit,
+            ofErasure,
             ofQuotas, ofCertificates, ofQueues, ofHealth, ofReflection,
         ].joined())
 

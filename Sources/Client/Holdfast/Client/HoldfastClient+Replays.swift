@@ -33,7 +33,7 @@ extension HoldfastClient {
                 } else { "" }
             var failure = HoldfastError(
                 .applied, changes == 0 ? .notApplied : .unknown,
-                "\(result) at revision \(revision)\(branch). The keys and values that it read were too large to be stored, "
+                "\(result) at revision \(revision)\(branch). The keys and values that it read were erased or too large to be stored, "
                     + "and cannot be read again: \(error.message)")
             (failure.current, failure.request) = (revision, replay.request)
             throw failure

@@ -15,7 +15,8 @@ package struct ConsumerShare: Sendable {
     let delivered: ReaderCursor
     /// Nil without a group.
     package var partition: Partition?
-    var isOwn: @Sendable (Message) -> Bool = { _ in true }
+    /// An erased message belongs to no share.
+    var isOwn: @Sendable (Message) -> Bool = { !$0.isErased }
     /// The same for the offset of a deleted message, whose key is not known.
     var mayBeOwn: @Sendable (Int64) -> Bool = { _ in true }
     var backlog = OffsetCommitter.Backlog()

@@ -110,6 +110,7 @@ extension Topic {
                 topic: self, consumer: "\(group)/\(number)\(settings.consumers?.suffix ?? division)", session: session,
                 token: partition.token, delivered: delivered, partition: partition, backlog: backlog.withLock { $0 })
             share.isOwn = { message in
+                guard !message.isErased else { return false }
                 guard let key = key?(message).bytes else { return message.offset % Int64(partitions) == number }
                 #if Mutations
                     if hasMutation(.consumersIgnoreTableHash) { return settings.partition(byOldHashOf: key) == number }

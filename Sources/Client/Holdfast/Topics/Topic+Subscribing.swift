@@ -150,6 +150,8 @@ public struct Message: Hashable, Sendable {
     public var value: Value
     /// The user who published the message; empty if authentication is off.
     public var user: String
+    /// Whether ``Topic/erase(at:)`` has removed its value and its user.
+    public var isErased: Bool
 
     init(_ message: PublishedMessage) {
         topic = message.topic
@@ -157,5 +159,6 @@ public struct Message: Hashable, Sendable {
         revision = Revision(message.revision)
         value = Value(message.payload)
         user = message.user
+        isErased = message.erased
     }
 }

@@ -186,6 +186,15 @@ public struct Topic: Sendable {
         } while try !TxnResponse(attached: await client.write(.topicsCommit, request).transaction).succeeded
     }
 
+    /// Erases a message, also from the history and from new backups. It needs the role root, and feature level 7.
+    ///
+    /// No offset changes: subscribers get the message with ``Message/isErased``, and consumers and relays skip it.
+    public func erase(at offset: Int64) async throws(HoldfastError) {
+        var request = EraseMessageRequest()
+        (request.topic, request.offset) = (name, offset)
+        _ = try await client.write(.topicsErase, request)
+    }
+
     /// Deletes the topic with its messages and consumers.
     public func delete() async throws(HoldfastError) {
         var request = DeleteTopicRequest()

@@ -158,7 +158,7 @@ extension TopicRelay {
             #else
                 guard isCurrent else { throw StoredPosition.outdated }
             #endif
-            for message in messages { try await apply(message, scope) }
+            for message in messages where !message.isErased { try await apply(message, scope) }
             scope.put(key, value)
         }
         (position, stored.known) = (after, value)

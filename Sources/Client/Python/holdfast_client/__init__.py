@@ -26,7 +26,8 @@ from ._queues import FailedItem, QueueItem, QueueStatus
 from ._routing import Member, PartitionTable
 from ._settings import Settings
 from ._stop import Stop
-from ._topics import Consumer, Message, TopicStatus
+from ._subscriptions import Message, TopicStatus
+from ._topics import Consumer
 from ._transactions import AsyncTransaction
 from ._wire import Bytes
 from .blocking import Client, Items, Messages, PartitionMessages

@@ -8,7 +8,8 @@ from . import _wire
 from ._holds import RESTARTING
 from ._partitions import _PARTITIONS, Partition, Partitions
 from ._stop import Stop
-from ._topics import Consuming, Message, Topics, WasReset
+from ._subscriptions import Message
+from ._topics import Consuming, Topics, WasReset
 from ._wire import Bytes
 
 KeyOfMessage = Callable[[Message], Bytes]

@@ -4,14 +4,12 @@ import contextlib
 import functools
 import math
 import re
-from binascii import a2b_base64
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from dataclasses import dataclass
 from typing import Literal, TypeVar
 
 from . import _holds, _wire
-from ._calls import SILENCE_SECONDS, Call, Check
-from ._cluster import Cluster, log
+from ._calls import SILENCE_SECONDS
+from ._cluster import log
 from ._cursors import Cursor, is_of_other_history
 from ._holds import PASSING, Hold
 from ._keys import Condition, Delete, Put, Reader
@@ -19,12 +17,12 @@ from ._locks import HeldLock, Locks
 from ._progress import Progress
 from ._runtime import Backoff
 from ._stop import READER_POLL_SECONDS, Stop, is_stopped
+from ._subscriptions import TOPICS, Message, Subscription, TopicStatus, description
 from ._transactions import AsyncTransaction, Transactions
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, HoldfastError, InvalidRequest, LockLost, Outcome
 
 _Result = TypeVar("_Result")
-_TOPICS = "/holdfast/v1/topics"
 _PARTITIONS_MAX = 1024
 # How often a consumer without messages looks for a reset.
 _RESET_SECONDS = 2.0
@@ -34,59 +32,11 @@ _BATCH = 3
 _START = Cursor(accepts_restore=True)
 
 
-@dataclass(frozen=True, init=False)
-class Message:
-    offset: int
-    value: bytes
-    revision: int
-
-    def __init__(self, offset: int, value: bytes, revision: int) -> None:
-        own = self.__dict__
-        own["offset"], own["value"], own["revision"] = offset, value, revision
-
-    @property
-    def text(self) -> str:
-        return self.value.decode()
-
-
-@dataclass(frozen=True)
-class TopicStatus:
-    #: The offsets of the oldest stored message, and of the next one that is published.
-    first: int
-    next: int
-    #: For each consumer, and each partition of a group: the offset of the first message that it has not committed.
-    positions: dict[str, int]
-
-
-def _description(topic: str, cursor: Cursor, check: Check) -> Call:
-    if not topic:
-        raise ValueError("the name of the topic is empty")
-    return Call(f"{_TOPICS}/describe", {"topic": topic}, headers=[cursor.header], check=check)
-
-
-class _Subscription(Reader[Message]):
-    def __init__(self, cluster: Cluster, topic: str, offset: int, cursor: Cursor, check: Check) -> None:
-        super().__init__(cluster, f"{_TOPICS}/subscribe", cursor, check)
-        self._topic, self._offset = topic, offset
-
-    def _request(self) -> JSON:
-        return {"topics": [{"topic": self._topic, "offset": self._offset}]}
-
-    def _read(self, cursor: Cursor) -> Call:
-        return _description(self._topic, cursor, self._check_open)
-
-    async def _take(self, response: JSON) -> None:
-        for message in response.get("messages", []):
-            offset, value = int(message["offset"]), a2b_base64(message.get("payload", ""))
-            self._ready.append(Message(offset, value, int(message.get("revision", 0))))
-            self._offset = offset + 1
-
-
 class WasReset(LockLost):
     """The position was moved while the program had messages whose result it has not committed."""
 
 
-class Consuming(_Subscription):
+class Consuming(Subscription):
     """Asking for the next message marks those before it as processed. Asking for a batch does not."""
 
     def __init__(self, client: "Topics", topic: str, name: str, lock: Hold, stop: Stop | None) -> None:
@@ -232,7 +182,10 @@ class Consuming(_Subscription):
 
     def _deliver(self) -> Message | None:
         message = self._ready.popleft()
-        self._first, self._delivered = message.offset, message.offset + 1
+        self._delivered = message.offset + 1
+        if message.erased:
+            return None
+        self._first = message.offset
         return message
 
     async def _wait_for_next(self, until: float, has_looked: bool) -> Message | None:
@@ -249,7 +202,9 @@ class Consuming(_Subscription):
                     continue
             elif is_ready:
                 self._look_at = self._client._until(_RESET_SECONDS)
-                return self._deliver()
+                if message := self._deliver():
+                    return message
+                continue
             elif self._runtime.now() >= self._look_at:
                 await self._look_for_reset()
             if self._runtime.now() >= until:
@@ -287,7 +242,7 @@ class Consuming(_Subscription):
         batch, count = list[Message](), 0
         for message in self._ready:
             count += 1
-            if self._is_own(message):
+            if not message.erased and self._is_own(message):
                 batch.append(message)
             if len(batch) == limit:
                 break
@@ -354,7 +309,7 @@ class Consuming(_Subscription):
             "token": self._token,
             "transaction": _wire.transaction((write._encoded() for write in writes), compare),
         }
-        commit = await self._client._write_call(f"{_TOPICS}/commit", request)
+        commit = await self._client._write_call(f"{TOPICS}/commit", request)
         commit.deadline, commit.headers = math.inf, [*commit.headers, cursor.header]
         try:
             response = await self._client._cluster.call(commit)
@@ -394,7 +349,7 @@ class Consuming(_Subscription):
 
     async def _send_commit(self, offset: int, token: int, deadline: float) -> None:
         request = {"topic": self._topic, "consumer": self._name, "offset": offset, "token": token}
-        commit = await self._client._write_call(f"{_TOPICS}/commit", request)
+        commit = await self._client._write_call(f"{TOPICS}/commit", request)
         commit.deadline, commit.headers = deadline, [*commit.headers, self._stream.cursor.header]
         await self._client._cluster.call(commit)
 
@@ -434,12 +389,16 @@ class Topics(Locks, Transactions):
             return False
         limits = {"messages": max_messages, "bytes": max_bytes, "milliseconds": math.ceil(max_age * 1000)}
         request = {"topic": topic, **limits, "transaction": _wire.if_missing(record)}
-        return bool((await self._write(f"{_TOPICS}/configure", request)).get("created"))
+        return bool((await self._write(f"{TOPICS}/configure", request)).get("created"))
 
     async def publish(self, topic: str, *messages: Bytes, request_id: str | None = None) -> int:
         """Appends up to 1,024 messages, each exactly once. Returns the offset of the first."""
         request = {"topic": topic, "payloads": list(map(_wire.payload, messages))}
-        return int((await self._write(f"{_TOPICS}/publish", request, request_id=request_id))["offset"])
+        return int((await self._write(f"{TOPICS}/publish", request, request_id=request_id))["offset"])
+
+    async def erase_message(self, topic: str, offset: int) -> None:
+        """Erases it, also from the history and from new backups. No offset changes. It needs the role root."""
+        await self._write(f"{TOPICS}/erase", {"topic": topic, "offset": offset})
 
     async def topic_status(self, topic: str) -> TopicStatus:
         """A consumer is behind by `next` minus its position."""
@@ -464,7 +423,7 @@ class Topics(Locks, Transactions):
         # In a topic with messages the member chooses the oldest, because each publish may delete that one.
         is_end = start == "next" or (start == "oldest" and not status.get("messages"))
         offset = start if isinstance(start, int) else int(status["next"]) if is_end else 0
-        messages = _Subscription(self._cluster, topic, offset, cursor, self._check_of_reader())
+        messages = Subscription(self._cluster, topic, offset, cursor, self._check_of_reader())
         with contextlib.closing(messages):
             await messages._stream.begin()
             yield messages
@@ -494,7 +453,7 @@ class Topics(Locks, Transactions):
                 yield messages
 
     async def _describe(self, topic: str, cursor: Cursor, deadline: float | None = None) -> tuple[JSON, Cursor]:
-        request = _description(topic, cursor, self._check())
+        request = description(topic, cursor, self._check())
         request.deadline = deadline
         response = await self._cluster.call(request)
         return response["topics"][0], cursor.after(response)

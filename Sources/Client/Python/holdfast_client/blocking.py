@@ -21,8 +21,9 @@ from ._queues import QueueItem, UnfitProcess
 from ._routing import PartitionTable
 from ._settings import Configuration, Settings
 from ._stop import Stop
+from ._subscriptions import Message
 from ._threads import ThreadRuntime, run_blocking
-from ._topics import Consumer, Consuming, Message
+from ._topics import Consumer, Consuming
 from ._wire import Bytes
 
 _Arguments = ParamSpec("_Arguments")
@@ -285,6 +286,7 @@ class Client:
 
     create_topic = _method(Core.create_topic)
     publish = _method(Core.publish)
+    erase_message = _method(Core.erase_message)
     topic_status = _method(Core.topic_status)
     subscribe = _block(Core.subscribe, Items)
     consume = _block(Core.consume, Messages)

@@ -10,6 +10,23 @@ enum TopicCommands {
             TopicInfoCommand.entry,
             TopicConfigureCommand.entry, TopicResetCommand.entry,
             CommandEntry(
+                "erase", ["TOPIC", "OFFSET"], "erase a message, without moving the offsets of others",
+                details: """
+                    Subscribers get the message without its contents, and consumers and relays skip it. New backups do not have it.
+                    To remove it from the members' files, run `holdfast defrag --cluster` afterwards.
+                    """,
+                examples: [.init("topic erase events 17", "cannot be undone")]
+            ) { line throws(UsageError) in
+                let name = line.words[0]
+                guard let offset = Int64(line.words[1]), offset > 0 else {
+                    throw line.problem(
+                        "\(UsageError.quoted(line.words[1])): use an offset, such as `topic subscribe -w json` prints")
+                }
+                return ChangeCommand("message \(offset) of topic \(name) erased") {
+                    try await $0.topic(name).erase(at: offset)
+                }
+            },
+            CommandEntry(
                 "delete", ["TOPIC"], "delete a topic with its messages and consumers",
                 examples: [.init("topic delete events", "cannot be undone")]
             ) { line throws(UsageError) in

@@ -23,6 +23,7 @@ extension Message {
         .members([
             "topic": .text(topic), "offset": .number(offset), "revision": .number(revision.number),
             "value": .bytes(value.bytes), "user": user.isEmpty ? nil : .text(user),
+            "erased": isErased ? .flag(true) : nil,
         ])
     }
 }

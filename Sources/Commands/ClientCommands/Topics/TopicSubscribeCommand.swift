@@ -207,7 +207,11 @@ struct TopicSubscribeCommand: ClientCommand {
         defer { output.writingSince.withLock { $0 = nil } }
         let notation = context.notation
         var line = Lines()
-        line.add(notation.write(message.value.bytes))
+        if message.isErased {
+            context.note("The message at offset \(message.offset) was erased.")
+        } else {
+            line.add(notation.write(message.value.bytes))
+        }
         try context.show(
             line, json: message.json,
             table: TextTable(

@@ -172,6 +172,39 @@ public struct AuditLog: Sendable {
         makeIndex()
     }
 
+    // MARK: Erasing
+
+    /// The end of the key in a record whose key was erased. The prefix of its range precedes it.
+    public static let erasedKey = Array("[erased]".utf8)
+
+    /// Erases the keys and values that the store no longer has, or counts their records. The cursor is a number · the prefix of a range.
+    mutating func erase(_ pending: inout PendingErasure, _ left: inout Int, keeping store: StoreView) {
+        let (first, start) = (
+            pending.cursor.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }, Array(pending.cursor.dropFirst(8))
+        )
+        for range in ranges.indices where !KeyRange.precedes(ranges[range].settings.prefix, start) {
+            let prefix = ranges[range].settings.prefix
+            for position in (prefix == start ? ranges[range].count(before: first) : 0)..<ranges[range].count {
+                let encoded = ranges[range].records[position]
+                guard let record = WriteRecord(decoding: encoded), record.revision <= store.compacted else { break }
+                guard left > 0 else {
+                    var cursor: [UInt8] = []
+                    cursor.appendBigEndian(record.number)
+                    return pending.advance(to: cursor + prefix)
+                }
+                left -= 2 + encoded.count / 256
+                let kept = record.erased(keeping: store, key: prefix + Self.erasedKey)
+                guard kept != record else { continue }
+                if pending.erasesAudit {
+                    ranges[range].replace(at: position, by: kept)
+                } else {
+                    pending.auditRecordsLeft &+= 1
+                }
+            }
+        }
+        pending.advance(to: nil)
+    }
+
     // MARK: Reading
 
     /// The most records that one read examines, and the most bytes that it returns after its first record.
@@ -285,5 +318,25 @@ public struct AuditLog: Sendable {
 
     mutating func readAccess(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         try access.read(&reader, through: last)
+    }
+}
+
+extension WriteRecord {
+    /// For a record of a compacted revision: without the values that the store no longer has.
+    ///
+    /// - Parameter erasedKey: replaces a key of which the store has no version.
+    fileprivate func erased(keeping store: StoreView, key erasedKey: [UInt8]) -> WriteRecord {
+        switch action {
+        case .configure, .disable, .clear, .access: return self
+        case .create, .update, .delete, .revoke, .expire: break
+        }
+        var kept = self
+        kept.previous = nil
+        if value != nil, !store.hasVersion(of: key, at: revision) { kept.value = nil }
+        #if Mutations
+            if kept.value != nil, hasMutation(.erasureTakesCurrentAuditValue) { kept.value = nil }
+        #endif
+        if store.versions(of: key, through: store.revision, atMost: 1).isEmpty { kept.key = erasedKey }
+        return kept
     }
 }

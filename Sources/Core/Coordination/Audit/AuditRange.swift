@@ -57,6 +57,11 @@ public struct AuditRange: Sendable {
         while count > 0, isExpired(at: time) { removeOldest() }
     }
 
+    /// The new record has the time and the number of the old one, and no further values.
+    mutating func replace(at position: Int, by record: WriteRecord) {
+        bytes += records.replace(at: position, by: record)
+    }
+
     mutating func removeAll() {
         guard count > 0 else { return }
         let newest = records.head(at: count - 1).time

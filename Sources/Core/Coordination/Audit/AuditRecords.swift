@@ -62,6 +62,21 @@ struct AuditRecords: Sendable {
         return bytes
     }
 
+    /// Returns the bytes by which the record is longer now.
+    mutating func replace(at position: Int, by record: WriteRecord) -> Int {
+        let (chunk, slot) = place(of: position)
+        let (range, values) = (chunks[chunk].range(slot), record.encodedValues)
+        var bytes: [UInt8] = []
+        record.encodeWithoutValues(to: &bytes)
+        let (growth, oldValues) = (bytes.count - range.count, chunks[chunk].values[slot].count)
+        chunks[chunk].bytes.replaceSubrange(range, with: bytes)
+        chunks[chunk].ends.withUnsafeMutableBufferPointer { ends in
+            for later in slot..<ends.count { ends[later] = UInt32(Int(ends[later]) + growth) }
+        }
+        chunks[chunk].values[slot] = values
+        return growth + values.count - oldValues
+    }
+
     /// Returns the length of its encoding.
     mutating func removeFirst() -> Int {
         let slot = removed - chunks[0].first

@@ -89,6 +89,7 @@ extension Command {
         case .migration: return .migration(try MigrationCommand(&reader))
         case .policy: return .policy(try PolicyCommand(&reader))
         case .quotaUpdate: return .policy(.updateQuota(try QuotaUpdate(&reader)))
+        case .erase: return .policy(.erase(try ErasureCommand(&reader)))
         case .memberRequest: return .policy(.memberRequest(try reader.bytes()))
         case .reclaim, .reclaimKeys:
             let reclaim = try Reclaim(&reader)
@@ -102,7 +103,7 @@ extension Command {
             guard let id = conditions.operation, conditions.fences.isEmpty else { throw CommandReader.Malformed() }
             return .operation(.settle(id))
         case .fence, .hold, .topic, .unique, .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor,
-            .consumerJoin, .batchCommit, .key,
+            .consumerJoin, .batchCommit, .key, .eraseMessage,
             .nameRules, .topicUpdate, .partitionUpdate, .namespaceUpdate, .oneLock, .deadline:
             let hasTransaction = try reader.flags(1) != 0
             guard let command = try RegistryCommand(kind, &reader) else { throw CommandReader.Malformed() }

@@ -22,7 +22,7 @@ extension RegistryCommand {
     fileprivate var needsRoom: Bool {
         switch self {
         case .hold(.release), .hold(.leave), .hold(.clearElection), .deadline, .topic(.delete), .unique(.remove),
-            .unique(.convert), .unique(.resume):
+            .unique(.convert), .unique(.resume), .topic(.erase):
             false
         case .hold(.keep(_, _, let milliseconds)): milliseconds > 0
         case .topic(.commit(let commit)): commit.change != .forget

@@ -78,6 +78,9 @@ enum CommandFormat {
         case oneLock = 79
         case deadline = 80
         case key = 81
+        /// Like ``policy``, it does not belong to a registry.
+        case erase = 82
+        case eraseMessage = 83
     }
 
     enum OperationKind: UInt8 {
@@ -103,7 +106,7 @@ enum CommandFormat {
             .conditional, .openOperations, .closeOperations, .settleOperation, .authorised, .authEnable, .authDisable,
             .authAddUser, .authDeleteUser, .authChangePassword, .authGrantRole, .authRevokeRole, .authAddRole,
             .authDeleteRole, .authGrantPermission, .authRevokePermission, .authAuthenticate, .authExtendToken, .fence,
-            .consumerJoin, .batchCommit,
+            .consumerJoin, .batchCommit, .erase, .eraseMessage,
             .topic, .hold, .unique, .partitions, .migration, .policy, .attributed, .reclaim, .timeOfDay, .batch,
             .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys, .topicUpdate,
             .partitionUpdate, .quotaUpdate, .namespaceUpdate, .breakLease, .oneLock, .deadline, .certified,
@@ -130,6 +133,7 @@ enum CommandFormat {
         case .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate: Feature.updates.level
         case .consumerJoin, .batchCommit: Feature.consumerGroups.level
         case .breakLease, .oneLock: Feature.oneLock.level
+        case .erase, .eraseMessage: Feature.erasure.level
         case .deadline: Feature.deadlines.level
         case .key: Feature.keyCommands.level
         case .certified, .revokeCertificate, .acceptCertificate, .noteCertificate, .memberRequest:

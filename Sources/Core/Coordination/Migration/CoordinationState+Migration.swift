@@ -177,6 +177,7 @@ extension Command {
             .registry,
             .operation, .conditional:
             true
+        case .policy(.erase): true
         case .policy(.reclaim(let reclaim)): reclaim.kind == .reclaimKeys
         case .pledgeVote, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .publish, .raiseFeatureLevel,
             .alarm,

@@ -9,6 +9,7 @@ public enum PolicyCommand: Hashable, Sendable {
     /// Changes some limits of a quota. One without limits is deleted.
     case updateQuota(QuotaUpdate)
     case reclaim(Reclaim)
+    case erase(ErasureCommand)
     /// Records who asks for a change of the members, which the entry of that change does not say. The text follows "asked to".
     case memberRequest([UInt8])
 
@@ -21,6 +22,7 @@ public enum PolicyCommand: Hashable, Sendable {
         case .audit, .quota: .policy
         case .updateQuota: .quotaUpdate
         case .reclaim(let reclaim): reclaim.kind
+        case .erase: .erase
         case .memberRequest: .memberRequest
         }
     }
@@ -35,6 +37,7 @@ public enum PolicyCommand: Hashable, Sendable {
             quota.encode(to: &bytes)
         case .updateQuota(let update): update.encode(to: &bytes)
         case .reclaim(let reclaim): reclaim.encode(to: &bytes)
+        case .erase(let command): command.encode(to: &bytes)
         case .memberRequest(let text): bytes.appendLengthPrefixed(text)
         }
     }
@@ -78,6 +81,7 @@ extension CoordinationState {
         case .quota(let quota): return set(quota, at: place, about: payload, &budget)
         case .updateQuota(let update): return set(update.quota(after: quotas), at: place, about: payload, &budget)
         case .reclaim(let reclaim): rejection = apply(reclaim, at: place)
+        case .erase(let command): return apply(command, at: place, about: payload, &budget)
         case .memberRequest(let text):
             recordAccess("asked to \(String(decoding: text, as: UTF8.self))", at: place)
             rejection = nil

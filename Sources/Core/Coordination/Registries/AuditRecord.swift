@@ -25,6 +25,18 @@ enum AuditRecord {
         }
         return bytes
     }
+
+    /// Where an encoded record has its keys.
+    static func keys(in record: [UInt8]) -> [(isSubject: Bool, range: Range<Int>)] {
+        record.withUnsafeBytes { bytes in
+            var (cursor, keys) = (ByteCursor(bytes), [(isSubject: Bool, range: Range<Int>)]())
+            while let tag = cursor.readBigEndian(UInt8.self), let field = cursor.readLengthPrefixedSlice() {
+                let end = bytes.count - cursor.count
+                if tag >> 3 != 2 { keys.append((tag >> 3 == 1, (end - field.count)..<end)) }
+            }
+            return keys
+        }
+    }
 }
 
 extension [UInt8] {

@@ -28,7 +28,7 @@ extension CoordinationState {
 
     /// Inlined, because a call would copy the whole state.
     @inline(__always)
-    private func registryView(at place: Place, for user: UserName, under fences: [Fence] = []) -> RegistryView {
+    func registryView(at place: Place, for user: UserName, under fences: [Fence] = []) -> RegistryView {
         let enclosing = fences.filter { fence in
             switch fence.resource {
             case .hold, .queue: allows(.oneLock)
@@ -66,6 +66,7 @@ extension CoordinationState {
         case .rejected(let rejection): return finish(.rejected(rejection), at: place, about: payload)
         case .done([], let result) where transaction == nil:
             if let grant = command.grant { grantOrRenew(grant, at: place) }
+            completeErasure(after: result, at: place)
             return finish(.registry(RegistryResult(result)), at: place, about: payload)
         case .done(let changes, let result):
             var place = place
@@ -153,7 +154,7 @@ extension RegistryCommand {
     private var isAudited: Bool {
         switch self {
         case .topic(.publish), .topic(.commit), .hold, .fence, .key, .unique(.convert), .deadline: false
-        case .topic(.configure), .topic(.update), .topic(.delete), .unique, .partitions: true
+        case .topic(.configure), .topic(.update), .topic(.delete), .topic(.erase), .unique, .partitions: true
         }
     }
 

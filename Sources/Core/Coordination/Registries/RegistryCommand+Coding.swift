@@ -9,6 +9,7 @@ extension RegistryCommand {
         case .fence: .fence
         case .hold(let command): command.kind
         case .topic(.update): .topicUpdate
+        case .topic(.erase): .eraseMessage
         case .topic(.commit(let commit)) where commit.first != nil: .batchCommit
         case .topic: .topic
         case .unique(let command): command.kind
@@ -38,7 +39,7 @@ extension RegistryCommand {
         case .fence: self = .fence(FenceAdvance(resource: try reader.bytes(), token: try reader.signed()))
         case .deadline: self = .deadline(try DeadlineCommand(&reader))
         case .hold, .keepLock, .oneLock: self = .hold(try FencedLockCommand(&reader))
-        case .topic, .topicUpdate, .batchCommit: self = .topic(try TopicCommand(&reader))
+        case .topic, .topicUpdate, .batchCommit, .eraseMessage: self = .topic(try TopicCommand(&reader))
         case .unique, .unicodeNames, .nameRules, .namespaceUpdate: self = .unique(try UniqueCommand(&reader))
         case .partitions, .partitionLoad, .partitionSuccessor, .partitionUpdate, .consumerJoin:
             self = .partitions(try PartitionCommand(&reader))

@@ -115,7 +115,7 @@ extension CoordinationState {
     /// One sweep of each kind, in turns, so that a long one holds up no other. ``DeadlineCommand/due(_:)`` does a piece of it.
     public mutating func nextSweeps() -> [Deadline] {
         let store = view
-        let next = deadlines.sweeps.next(in: store)
+        let next = deadlines.sweeps.next(in: store) + (isErasing ? [.erasure] : [])
         #if Mutations
             if !next.isEmpty, hasMutation(.sweepIsNotProposed) { return [] }
         #endif

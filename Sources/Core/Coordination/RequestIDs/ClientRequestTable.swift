@@ -229,6 +229,59 @@ public struct ClientRequestTable: Sendable {
         removedNames.forget(dueBy: time)
     }
 
+    // MARK: Erasing
+
+    /// Visits records in an order that is the same on every member, until nothing is `left`. Returns the cursor at which to continue;
+    /// nil after the last record.
+    ///
+    /// - Parameters:
+    ///   - cursor: 0 · shard · client · sequence number, or 1 · shard · text of a named ID. Empty at the start.
+    ///   - body: returns the new record, or nil to keep it.
+    mutating func replaceRecords(
+        from cursor: [UInt8], _ left: inout Int, with body: (ClientRequestRecord) -> ClientRequestRecord?
+    ) -> [UInt8]? {
+        func isDue(_ place: [UInt8]) -> Bool { !place.lexicographicallyPrecedes(cursor.prefix(place.count)) }
+        func cost(_ record: ClientRequestRecord) -> Int { 1 + (record.bytes - ClientRequestLimits.recordBytes) / 16 }
+        for shard in clients.shards.indices where isDue([0, UInt8(shard)]) {
+            for number in clients.shards[shard].keys.sorted() {
+                var start = [0, UInt8(shard)]
+                start.appendBigEndian(number)
+                guard isDue(start), let client = clients[number] else { continue }
+                for stored in client.operations {
+                    var place = start
+                    place.appendBigEndian(stored.sequence)
+                    guard isDue(place) else { continue }
+                    guard left > 0 else { return place }
+                    left -= cost(stored.record)
+                    guard let new = body(stored.record) else { continue }
+                    clients.change(number) { $0.replace(stored.sequence, by: new) }
+                    count(clients: 0, bytes: new.bytes - stored.record.bytes, of: client.user)
+                }
+            }
+        }
+        for shard in names.shards.indices where isDue([1, UInt8(shard)]) {
+            for name in names.shards[shard].keys.sorted() {
+                let place = [1, UInt8(shard)] + name.text
+                guard !place.lexicographicallyPrecedes(cursor) else { continue }
+                guard left > 0 else { return place }
+                for (position, old) in (names[name] ?? []).enumerated().reversed() {
+                    left -= cost(old.record)
+                    guard let record = body(old.record) else { continue }
+                    #if Mutations
+                        if hasMutation(.erasureForgetsRequestID) {
+                            removeName(name, at: position)
+                            continue
+                        }
+                    #endif
+                    names.change(name) { $0[position].record = record }
+                    count(name, old, sign: -1)
+                    count(name, NamedOperation(user: old.user, expires: old.expires, record: record), sign: 1)
+                }
+            }
+        }
+        return nil
+    }
+
     // MARK: Making room
 
     /// Later requests of the clients that go are not executed, and their outcome is unknown.

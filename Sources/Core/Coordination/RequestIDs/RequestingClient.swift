@@ -58,6 +58,11 @@ struct RequestingClient: Sendable {
         return stored.count - forgotten > kept ? forget(through: stored[forgotten].sequence) : 0
     }
 
+    /// The request must have a record.
+    mutating func replace(_ sequence: UInt64, by record: ClientRequestRecord) {
+        stored[place(of: sequence)].record = record
+    }
+
     /// Removes the results up to this sequence number. Returns the bytes that are free now.
     mutating func forget(through sequence: UInt64) -> Int {
         guard sequence > floor else { return 0 }

@@ -34,6 +34,7 @@ public struct StateSnapshotDecoder: Sendable {
     private var quotas: QuotaTable?
     private var audit: AuditLog?
     private var lastErasure: Erasure?
+    private var erasing: PendingErasure?
     @Indirect private var store = SnapshotDecoder()
     /// The complete copy of a mirror, while its new copy is read.
     private var firstStore: [StoreView] = []
@@ -109,7 +110,7 @@ public struct StateSnapshotDecoder: Sendable {
                 featureLevel: place.featureLevel, members: members, store: VersionedStore(view), leases: leases,
                 alarms: alarms ?? AlarmTable())
             decoded.migration = migration
-            decoded.lastErasure = lastErasure
+            (decoded.lastErasure, decoded.erasing) = (lastErasure, erasing)
             if let history { decoded.history = history }
             if let revisionTimes { decoded.revisionTimes = revisionTimes }
             decoded.buildIndexes()
@@ -221,6 +222,7 @@ public struct StateSnapshotDecoder: Sendable {
         case .history where history == nil: history = try ClusterHistory(&reader)
         case .revisionTimes where revisionTimes == nil: revisionTimes = try RevisionTimes(&reader)
         case .lastErasure where lastErasure == nil: lastErasure = try Erasure(&reader)
+        case .erasing where erasing == nil: erasing = try PendingErasure(&reader)
         case .quotas where quotas == nil: quotas = try QuotaTable(&reader)
         case .audit where audit == nil: audit = try AuditLog(settings: &reader)
         case .auditRecords where audit != nil: try audit?.readRecords(&reader)
@@ -234,7 +236,7 @@ public struct StateSnapshotDecoder: Sendable {
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
             .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .history, .accessAudit,
-            .revisionTimes, .lastErasure, .end:
+            .revisionTimes, .lastErasure, .erasing, .end:
             throw CommandReader.Malformed()
         }
         guard reader.cursor.isAtEnd, place?.appliedIndex ?? 0 <= StateSnapshotFormat.indexMax else {

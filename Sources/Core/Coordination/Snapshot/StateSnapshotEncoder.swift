@@ -49,6 +49,7 @@ public struct StateSnapshotEncoder: Sendable {
         }
         if !state.quotas.isEmpty { head.append(section: .quotas, state.quotas.encode()) }
         if let erasure = state.lastErasure { head.append(section: .lastErasure, erasure.encode()) }
+        if let pending = state.erasing { head.append(section: .erasing, pending.encode()) }
         audit = state.audit
         if !audit.isPristine { head.append(section: .audit, audit.encodeSettings()) }
         if let losses = audit.encodeLosses() { head.append(section: .auditLosses, losses) }

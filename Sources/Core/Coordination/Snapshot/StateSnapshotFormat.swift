@@ -24,7 +24,8 @@
 ///     history: see ``ClusterHistory``     absent before the first ``TimeOfDay`` or restore; from feature level 5
 ///     revision times: see ``RevisionTimes``     absent before the first ``TimeOfDay``; from feature level 7
 ///     access audit: the ``WriteRecord``s of changes of access, each with its length     absent if there is none; from feature level 7
-///     last erasure: index · revision (varints) · time of day (8 bytes)     absent if there was none; from feature level 7
+///     last erasure: index · revision (varints) · time of day (8 bytes) · audit records left (varint)     absent if there was none; from feature level 7
+///     erasing: see ``PendingErasure``     absent unless an erasure is under way
 ///
 /// Later releases add further sections. A release rejects a snapshot with a tag that it does not know:
 /// without that part, its state would differ from that of other members.
@@ -52,6 +53,7 @@ enum StateSnapshotFormat {
         case history = 24
         case accessAudit = 25
         case lastErasure = 26
+        case erasing = 27
         case revisionTimes = 28
     }
 

@@ -49,6 +49,7 @@ public struct CoordinationState: Sendable {
     public internal(set) var quotas = QuotaTable()
     /// The last entry of this log that has erased data; nil if there was none.
     public internal(set) var lastErasure: Erasure?
+    var erasing: PendingErasure?
     /// How often an operator has removed tokens since this value was created. It is not part of the state.
     public internal(set) var tokenClears = TokenClears()
     /// The entry that is being applied in slices.
@@ -76,6 +77,7 @@ public struct CoordinationState: Sendable {
         case ending([LeaseID], CommandResult)
         /// The result of the registry that makes the changes.
         case registry(RegistryWork)
+        case erasure(ErasurePiece)
     }
 
     /// The state before any entry.
@@ -222,10 +224,12 @@ public struct CoordinationState: Sendable {
         case .put(let put): return execute(put, at: place)
         case .deleteRange(let delete): return execute(write: .deleteRange(delete), at: place, &budget)
         case .transaction(let transaction): return execute(write: .transaction(transaction), at: place, &budget)
-        case .compact(let compaction):
-            if compaction.physical, allows(.erasure), compaction.revision <= revision { recordErasure(at: place) }
-            return write(.compact(compaction), at: place, &budget)
+        case .compact(let compaction) where compaction.physical:
+            return compactPhysically(compaction, at: place, about: payload, &budget)
+        case .compact(let compaction): return write(.compact(compaction), at: place, &budget)
         case .compactByItself(let compaction): return write(.compact(compaction), at: place, &budget)
+        case .registry(.deadline(.due(let deadline)), nil) where deadline == .erasure:
+            return continueErasure(at: place, about: payload, &budget)
         case .registry(let command, let transaction):
             return decide(command, with: transaction, by: user, under: fences, at: place, about: payload, &budget)
         case .operation(let command): return apply(command, by: user, at: place, about: payload)
@@ -402,6 +406,10 @@ public struct CoordinationState: Sendable {
         case .registry(var registry):
             endLease(after: &registry, outcome.result)
             result = outcome.result.map(registry.commandResult)
+            completeErasure(after: registry.result, at: place)
+        case .erasure(let piece):
+            changes.add(complete(piece, at: place))
+            result = .success(piece.result)
         }
         if place.purpose != nil { forgetRegistryHistory(at: outcome.revision, &changes) }
         extendHash(at: place, changes: changes)

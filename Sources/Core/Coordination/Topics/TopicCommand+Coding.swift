@@ -5,7 +5,7 @@ internal import Bytes
 ///     1 configure: topic · messages · bytes · milliseconds        2 publish: topic · count · payload …
 ///     3 commit: topic · consumer · offset · change · token        4 delete: topic
 ///     5 update: topic · messages · bytes · milliseconds, each optional
-///     6 commit of a batch: as 3 · first
+///     6 commit of a batch: as 3 · first                          7 erase: topic · offset
 extension TopicCommand {
     func encode(to bytes: inout [UInt8]) {
         switch self {
@@ -33,6 +33,10 @@ extension TopicCommand {
         case .delete(let topic):
             bytes.append(4)
             bytes.appendLengthPrefixed(topic.name)
+        case .erase(let topic, let offset):
+            bytes.append(7)
+            bytes.appendLengthPrefixed(topic.name)
+            bytes.append(signed: offset)
         }
     }
 
@@ -57,6 +61,7 @@ extension TopicCommand {
             if kind == 6 { commit.first = try reader.signed() }
             self = .commit(commit)
         case 4: self = .delete(topic)
+        case 7: self = .erase(topic, offset: try reader.signed())
         case 5:
             let update = TopicUpdate(
                 messages: try reader.limit(), bytes: try reader.limit(), milliseconds: try reader.limit())
@@ -77,6 +82,7 @@ extension TopicResult {
             bytes.append(3)
             bytes.append(signed: offset)
         case .deleted: bytes.append(4)
+        case .erased: bytes.append(7)
         case .updated(let isNew, let retention):
             bytes += [5, isNew ? 1 : 0]
             retention.encode(to: &bytes)
@@ -89,6 +95,7 @@ extension TopicResult {
         case 2: self = .published(first: try reader.signed())
         case 3: self = .committed(try reader.signed())
         case 4: self = .deleted
+        case 7: self = .erased
         case 5: self = .updated(isNew: try reader.flags(1) != 0, try TopicRetention(&reader))
         default: throw CommandReader.Malformed()
         }

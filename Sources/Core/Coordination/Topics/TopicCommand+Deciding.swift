@@ -9,6 +9,7 @@ extension TopicCommand {
         case .publish(let topic, let payloads): Self.publish(payloads, to: topic, in: registry)
         case .commit(let commit): commit.decide(in: registry)
         case .delete(let topic): Self.delete(topic, in: registry)
+        case .erase(let topic, let offset): Self.erase(offset, of: topic, in: registry)
         }
     }
 
@@ -17,6 +18,7 @@ extension TopicCommand {
         switch self {
         case .configure(let topic, _), .update(let topic, _), .delete(let topic): topic.recordKey
         case .publish(let topic, _): topic.messages.key
+        case .erase(let topic, let offset): topic.key(of: offset)
         case .commit(let commit): commit.topic.key(ofConsumer: commit.consumer)
         }
     }
@@ -51,6 +53,18 @@ extension TopicCommand {
         var changes: [MVCC.Operation] = []
         let first = registry.append(payloads, to: topic, tail, &changes)
         return .done(changes, .topic(.published(first: first)))
+    }
+
+    /// A message that the retention has deleted may still be in the history, so that is no error.
+    private static func erase(_ offset: Int64, of topic: Topic, in registry: RegistryView) -> RegistryDecision {
+        guard !topic.isReserved else { return .rejected(topic.reservation) }
+        guard let status = TopicStatus(of: topic, in: registry.store) else { return .rejected(topic.absence) }
+        guard let stored = registry[topic.key(of: offset)] else {
+            let wasDeleted = offset >= status.initial && offset < status.first
+            return wasDeleted ? .done([], .topic(.erased)) : .rejected(topic.future(offset, next: status.next))
+        }
+        let value = TopicMessageHead(stored.value).erasedValue
+        return .done(value == stored.value ? [] : [.put(PutOperation(key: stored.key, value: value))], .topic(.erased))
     }
 
     private static func delete(_ topic: Topic, in registry: RegistryView) -> RegistryDecision {

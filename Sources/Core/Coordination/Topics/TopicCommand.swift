@@ -9,6 +9,8 @@ public enum TopicCommand: Hashable, Sendable {
     case commit(TopicCommit)
     /// Deletes the topic with its messages and consumers.
     case delete(Topic)
+    /// Removes the payload of a message, also from the history. The message keeps its offset.
+    case erase(Topic, offset: Int64)
 }
 
 /// The result of a ``TopicCommand``.
@@ -22,4 +24,5 @@ public enum TopicResult: Hashable, Sendable {
     /// The offset at which the consumer continues.
     case committed(Int64)
     case deleted
+    case erased
 }

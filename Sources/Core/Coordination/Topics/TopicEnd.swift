@@ -17,7 +17,7 @@ struct TopicEnd: Hashable, Sendable {
     init(behind message: [UInt8], _ offset: Int64) {
         let head = TopicMessageHead(message)
         next = offset + 1
-        bytes = head.bytesBefore + UInt64(message.count - head.user.upperBound)
+        bytes = head.bytesBefore + head.payloadBytes
         milliseconds = head.milliseconds
     }
 

@@ -15,6 +15,10 @@ public struct TopicMessage: Hashable, Sendable {
     /// The user who published it; empty if authentication was off.
     public let user: [UInt8]
     public let payload: ArraySlice<UInt8>
+    /// An erased message has no user and no payload.
+    public let isErased: Bool
+    /// What it counts for the size of its topic: that of the payload as it was published.
+    public let payloadBytes: UInt64
     /// The bytes of all payloads that were published before it.
     let bytesBefore: UInt64
     /// The number of offsets between the previous message and this one that were never assigned.
@@ -24,11 +28,12 @@ public struct TopicMessage: Hashable, Sendable {
     public init(_ keyValue: KeyValue, of topic: Topic) {
         self.topic = topic
         offset = Topic.offset(inKey: keyValue.key)
-        revision = keyValue.modified
+        revision = keyValue.created
         let value = keyValue.value
         let head = TopicMessageHead(value)
         (milliseconds, bytesBefore, leftOut) = (head.milliseconds, head.bytesBefore, head.leftOut)
-        user = Array(value[head.user])
+        (isErased, payloadBytes) = (head.isErased, head.payloadBytes)
+        user = isErased ? [] : Array(value[head.user])
         payload = value[head.user.upperBound...]
     }
 

@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 internal import Bytes
 
 /// The blocks and quarantines that cover one form of a value. Each is stored under all ``NameForms`` of its value.
@@ -124,6 +128,7 @@ extension NameForms {
     /// The blocks and quarantines that cover a value with these forms. Nil if the search takes too long.
     ///
     /// A quarantine covers what its claim has covered. A block is a word, as a reserved one is, and covers that in every spelling.
+    /// A hidden block covers only the forms that its word had.
     ///
     /// - Parameters:
     ///   - read: reads a key.
@@ -135,10 +140,17 @@ extension NameForms {
         func reasons(_ form: [UInt8]) -> [ClaimBlock.Reason] {
             read(ClaimName(namespace, form).blockKey).map { ClaimBlock($0).reasons(at: time) } ?? []
         }
-        guard policy.steps.contains(.lookalike) else { return reasons(value) }
+        func hidden(_ forms: [[UInt8]]) -> [ClaimBlock.Reason] {
+            guard hasPrefix(ClaimName.hiddenBlocks(in: namespace)) else { return [] }
+            #if Mutations
+                if hasMutation(.erasedQuarantineIsIgnored) { return [] }
+            #endif
+            return forms.flatMap { reasons(ClaimName(namespace, $0).hidden.value) }
+        }
+        guard policy.steps.contains(.lookalike) else { return reasons(value) + hidden([value]) }
         guard hasPrefix(ClaimName.blocks(in: namespace)) else { return [] }
         guard let similar = formsOfWords(where: { hasPrefix(ClaimName(namespace, $0).blockKey) }) else { return nil }
-        return all.flatMap(reasons)
+        return all.flatMap(reasons) + hidden(all)
             + similar.flatMap { form in
                 reasons(form).filter { reason in
                     reason.formerOwner.isEmpty && policy.isWord(reason.name.isEmpty ? form : reason.name, like: self)

@@ -20,7 +20,7 @@ extension ClaimChanges {
         lookalikeBlocks += forms.count - 1
     }
 
-    private mutating func remove(_ reason: ClaimBlock.Reason, from forms: [[UInt8]], of name: ClaimName) {
+    mutating func remove(_ reason: ClaimBlock.Reason, from forms: [[UInt8]], of name: ClaimName) {
         for name in forms.map(name.with) {
             let others = block(name)?.reasons.filter { $0.name != reason.name || $0.formerOwner != reason.formerOwner }
             set(name, ClaimBlock(others ?? []))
@@ -32,23 +32,32 @@ extension ClaimChanges {
         block(name)?.reasons.filter { policy.forms(of: $0, under: name.value)[0] == name.value } ?? []
     }
 
+    /// The forms of one namespace, and their hidden ones if an erasure has left any there.
+    private func withHidden(_ forms: [ClaimName]) -> [ClaimName] {
+        guard let first = forms.first, registry.store.count(.prefix(ClaimName.hiddenBlocks(in: first.namespace))) > 0
+        else { return forms }
+        return forms + forms.map(\.hidden)
+    }
+
     /// Ends the blocks of a value, or else its quarantines.
     mutating func unblock(_ step: ClaimStep, _ policy: NamingPolicy) throws(RegistryError) {
-        let own = ownReasons(step.name, policy)
+        let own = withHidden([step.name]).flatMap { ownReasons($0, policy) }
         guard !own.isEmpty else { throw RegistryError(.notFound, "\(step.name) is not blocked") }
         let blocks = own.filter(\.formerOwner.isEmpty)
         for reason in blocks.isEmpty ? own : blocks {
-            let forms = reason.name.isEmpty ? [step.name.value] + step.lookalikes : []
-            remove(reason, from: forms + policy.forms(of: reason, under: step.name.value), of: step.name)
+            let names = reason.name.isEmpty ? withHidden(([step.name.value] + step.lookalikes).map(step.name.with)) : []
+            remove(reason, from: names.map(\.value) + policy.forms(of: reason, under: step.name.value), of: step.name)
         }
     }
 
     /// Gives the owner of a claim the quarantines of earlier owners that cover it. Otherwise it could not claim the value again.
     mutating func passQuarantines(covering name: ClaimName, to record: ClaimRecord, _ policy: NamingPolicy) {
-        for name in ((try? policy.forms(of: record.original))?.all ?? []).map(name.with) {
-            for var reason in block(name)?.reasons ?? [] where ![[], record.owner].contains(reason.formerOwner) {
+        for name in withHidden(((try? policy.forms(of: record.original))?.all ?? []).map(name.with)) {
+            for var reason in block(name)?.reasons ?? []
+            where !reason.formerOwner.isEmpty && !reason.isOf(record.owner, name) {
                 remove(reason, from: [name.value] + policy.forms(of: reason, under: name.value), of: name)
-                reason.formerOwner = record.owner
+                reason.formerOwner =
+                    ClaimName.isHidden(name.value) ? name.with(record.owner).hidden.value : record.owner
                 add(reason, of: name, policy)
             }
         }
@@ -73,7 +82,7 @@ extension ClaimChanges {
         throws(RegistryError)
     {
         guard hasNameRules else { return try checkPlainBlocks(against: step, after: current) }
-        var found = try reasons(against: step.name, step.lookalikes, policy).filter { $0.formerOwner != step.owner }
+        var found = try reasons(against: step.name, step.lookalikes, policy).filter { !$0.isOf(step.owner, step.name) }
         if let current, !found.isEmpty {
             let known = try reasons(against: step.name, current.lookalikes, policy)
             found.removeAll(where: known.contains)
@@ -99,6 +108,7 @@ extension NamingPolicy {
     /// - Parameter form: one under which it is stored now. It stands in for a name that is unknown.
     public func forms(of reason: ClaimBlock.Reason, under form: [UInt8]) -> [[UInt8]] {
         let name = reason.name.isEmpty ? form : reason.name
+        if ClaimName.isHidden(name) { return ClaimName.hiddenForms(in: name) }
         return (try? forms(of: name))?.all ?? [name]
     }
 }

@@ -19,6 +19,14 @@ extension StoreView {
         }
     }
 
+    /// Whether a revision has deleted a key in the same keyspace as `key`. The revision must not be compacted.
+    public func hasDeletions(at revision: Revision, ofKeysLike key: [UInt8]) -> Bool {
+        let keyspace = self[keyspaceOf: key]
+        return keyspace.changes.changes(at: revision.number).contains {
+            keyspace.versions.layout(of: $0)?.header.isTombstone == true
+        }
+    }
+
     /// The last put or deletion of a key, which must not be compacted; nil if there was none.
     public func lastChange(of key: [UInt8]) -> Change? {
         self[keyspaceOf: key].newest(key).flatMap { self[keyspaceOf: key].change($0, of: key) }

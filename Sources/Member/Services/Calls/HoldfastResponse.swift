@@ -50,6 +50,7 @@ enum HoldfastResponse {
             var response = CommitResponse()
             (response.header, response.offset) = (header, offset)
             return response.encoded()
+        case .erased: return headerAlone(header)
         case .deleted:
             var response = DeleteTopicResponse()
             response.header = header
@@ -158,6 +159,7 @@ enum HoldfastResponse {
             case .topic(.updated): UpdateTopicResponse.name
             case .topic(.published): PublishResponse.name
             case .topic(.committed): CommitResponse.name
+            case .topic(.erased): EraseMessageResponse.name
             case .topic(.deleted): DeleteTopicResponse.name
             case .unique(.claims), .unique(.submitted): ClaimsResponse.name
             case .unique(.allocated): AllocateResponse.name

@@ -70,7 +70,10 @@ final class KVService: Service {
 
     private func compact(_ request: CompactionRequest, _ call: Call) throws(RequestError) {
         let compaction = Compaction(revision: Revision(request.revision), physical: request.physical)
-        try member.write(.compact(compaction), call)
+        guard compaction.physical else { return try member.write(.compact(compaction), call) }
+        try member.write(.compact(compaction), call) { [unowned self] outcome throws(RequestError) in
+            try member.services.erasure.respond(toCompaction: outcome, call)
+        }
     }
 
     // MARK: Transactions

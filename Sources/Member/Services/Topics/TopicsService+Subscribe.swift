@@ -136,7 +136,7 @@ extension TopicMessage {
         payload.withUnsafeBytes { payload in
             PublishedMessage.encodeElement(
                 topic: topic.name, offset: offset, revision: revision.number, payload: payload,
-                milliseconds: milliseconds, user: user, to: &bytes)
+                milliseconds: milliseconds, user: user, erased: isErased, to: &bytes)
         }
     }
 }

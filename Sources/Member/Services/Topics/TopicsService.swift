@@ -50,6 +50,9 @@ final class TopicsService: Service {
             Route(.topicsDelete) { [self] request, call throws(RequestError) in
                 try write(.delete(try Topic(named: request.topic)), with: request.transaction, call)
             },
+            Route(.topicsErase) { [self] request, call throws(RequestError) in
+                try write(.erase(try Topic(named: request.topic), offset: request.offset), with: [], call)
+            },
             Route(.topicsDescribe) { [self] request, call throws(RequestError) in
                 let topic = request.topic.isEmpty ? nil : try Topic(named: request.topic)
                 member.list(call) { [unowned self] () throws(RequestError) in

@@ -138,8 +138,10 @@ struct ClaimReader {
         (message.state, message.reason) = (.blocked, reason.text(at: max(time, now)))
         message.namespace = String(decoding: name.namespace, as: UTF8.self)
         message.value = String(decoding: name.value, as: UTF8.self)
-        message.original = String(decoding: reason.name.isEmpty ? name.value : reason.name, as: UTF8.self)
-        message.owner = String(decoding: reason.formerOwner, as: UTF8.self)
+        let isNamed = !reason.name.isEmpty && !ClaimName.isHidden(reason.name)
+        message.original = String(decoding: isNamed ? reason.name : name.value, as: UTF8.self)
+        message.owner =
+            ClaimName.isHidden(reason.formerOwner) ? "" : String(decoding: reason.formerOwner, as: UTF8.self)
         (message.endsMilliseconds, message.remainingMilliseconds) = (
             reason.until / 1_000_000, remaining(until: reason.until)
         )
@@ -171,6 +173,7 @@ struct ClaimReader {
             ? ClaimName.blocks(in: name)
             : owner.isEmpty ? ClaimName.claims(in: name) : ClaimName.owned(by: owner, in: name)
         var range = KeyRange.prefix(base + Array(request.prefix.utf8))
+        if request.blocks, request.prefix.isEmpty { range.end = ClaimName.hiddenBlocks(in: name) }
         if !request.after.isEmpty {
             let next = base + Array(request.after.utf8) + [0]
             if KeyRange.precedes(range.key, next) { range.key = next }

@@ -39,6 +39,7 @@ package enum CommandCoverage {
     /// What the workloads and the operator say that they run.
     private static let declared = Set(
         CommandStep.all.flatMap(\.declared) + CommonSettings.declared + ProgramCommand.lines.flatMap(uses)
+            + ErasureWorkload.lines.flatMap(uses)
             + OperatorCommands.lines.flatMap { path, flags in
                 uses(in: path.split(separator: " ").map(String.init) + flags.map { "--\($0)" })
             })

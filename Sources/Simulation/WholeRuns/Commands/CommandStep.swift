@@ -165,7 +165,7 @@ struct CommandStep: Sendable {
         call(
             7, needsRoot: true,
             """
-            compaction --physical; role add; role grant-permission --prefix --from-key
+            compaction; role add; role grant-permission --prefix --from-key
             role revoke-permission --prefix --from-key; quota set --keys --bytes --writes
             """
         ) { $0.administer($1) },

@@ -84,10 +84,9 @@ extension CommandWorkload {
         let (role, key) = (RoleName("commands"), draw.key(worker))
         switch worker.draw(below: 6) {
         case 0:
-            let (revision, isPhysical) = (worker.drawRevision(), worker.happens(oneIn: 2))
+            let revision = worker.drawRevision()
             return call(
-                ["compaction", "\(revision)"] + (isPhysical ? ["--physical"] : []),
-                meaning: .compact(Compaction(revision: MVCC.Revision(revision), physical: isPhysical)))
+                ["compaction", "\(revision)"], meaning: .compact(Compaction(revision: MVCC.Revision(revision))))
         case 1:
             var quota = QuotaUpdate(.prefix(Array("commands-unused/".utf8)))
             (quota.keys, quota.bytes, quota.writesPerSecond) = (

@@ -78,7 +78,9 @@ enum CommandSeeds {
             .registry(.topic(.configure(topic, TopicRetention(messages: 2, bytes: 100, milliseconds: 1_000))), nil),
             .registry(.topic(.publish(topic, [key, [], text("third")])), nil),
             .registry(.topic(.publish(topic, [key])), Transaction(success: [.put(PutOperation(key: key, value: []))])),
-            .registry(.topic(.delete(topic)), nil),
+            .registry(.topic(.erase(topic, offset: 2)), nil), .registry(.topic(.delete(topic)), nil),
+            .policy(.erase(ErasureCommand(through: Revision(2), erasesAudit: true))),
+            .registry(.deadline(.due(.erasure)), nil),
         ]
     }()
 

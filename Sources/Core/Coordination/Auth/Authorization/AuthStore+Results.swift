@@ -30,31 +30,36 @@ extension AuthStore {
 
 extension CommandResult {
     fileprivate var keysShown: [[UInt8]] {
+        guard case .registry(let registry) = self, case .unique(.claims(let claims)) = registry.result else {
+            return keyValues.map(\.key)
+        }
+        return keyValues.map(\.key) + claims.map(\.name.claimKey)
+    }
+
+    /// The keys and values that the command has read.
+    var keyValues: [KeyValue] {
         switch self {
-        case .put(let put): return put.keysShown
-        case .deleteRange(let deletion): return deletion.previous.map(\.key)
-        case .transaction(let transaction): return transaction.keysShown
-        case .registry(let registry):
-            let keys = registry.transaction?.keysShown ?? []
-            guard case .unique(.claims(let claims)) = registry.result else { return keys }
-            return keys + claims.map(\.name.claimKey)
-        default: return []
+        case .put(let put): put.keyValues
+        case .deleteRange(let deletion): deletion.previous
+        case .transaction(let transaction): transaction.keyValues
+        case .registry(let registry): registry.transaction?.keyValues ?? []
+        default: []
         }
     }
 }
 
 extension PutResult {
-    fileprivate var keysShown: [[UInt8]] { previous.map { [$0.key] } ?? [] }
+    fileprivate var keyValues: [KeyValue] { previous.map { [$0] } ?? [] }
 }
 
 extension TransactionResult {
-    fileprivate var keysShown: [[UInt8]] {
-        results.flatMap { step -> [[UInt8]] in
+    fileprivate var keyValues: [KeyValue] {
+        results.flatMap { step -> [KeyValue] in
             switch step {
-            case .range(let range, _): range.keyValues.map(\.key)
-            case .put(let put, _): put.keysShown
-            case .deleteRange(let deletion, _): deletion.previous.map(\.key)
-            case .transaction(let nested): nested.keysShown
+            case .range(let range, _): range.keyValues
+            case .put(let put, _): put.keyValues
+            case .deleteRange(let deletion, _): deletion.previous
+            case .transaction(let nested): nested.keyValues
             }
         }
     }

@@ -19,6 +19,8 @@ extension Command {
         case .registry(.unique(.convert), nil), .registry(.unique(.resume), nil): .membership
         case .registry(.deadline(.due), nil): .membership
         case .registry(.deadline, _): .administration
+        // It compacts the history of all registries.
+        case .registry(.topic(.erase), _): .administration
         case .registry: .effects
         case .conditional(_, let command): command.requirement
         // These commands affect only the user's own requests.

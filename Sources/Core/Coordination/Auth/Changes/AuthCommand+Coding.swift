@@ -129,7 +129,7 @@ extension CommandReader {
             .compareStates,
             .compactByItself, .conditional, .openOperations, .closeOperations, .settleOperation, .migration, .policy,
             .attributed, .reclaim, .fence,
-            .hold, .topic, .consumerJoin, .batchCommit,
+            .hold, .topic, .consumerJoin, .batchCommit, .erase, .eraseMessage,
             .unique:
             return nil
         case .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys,

@@ -56,6 +56,16 @@ extension CommittedHistory {
     /// The last entry that any member has committed.
     package var lastIndex: UInt64 { reference.state.appliedIndex }
 
+    /// The snapshot of the state after that entry, in the format that members write.
+    package var snapshot: [UInt8] {
+        var encoder = StateSnapshotEncoder(reference.state, format: reference.state.fastestSnapshotFormat)
+        var bytes: [UInt8] = []
+        while let piece = encoder.next(bytesMax: 1 << 20) { bytes += piece }
+        return bytes
+    }
+
+    package var isErasing: Bool { reference.state.isErasing }
+
     func checkWhole(_ state: CoordinationState, at moment: Int, of owner: String) {
         let (stored, expected) = (state.view.everything, keys.everything(at: moments[moment].revision))
         if let finding = Self.difference(stored, expected) { return violate(.s13, "\(owner) \(finding)") }

@@ -241,6 +241,14 @@ package final class CommittedHistory {
                 return "compacts to \(revision) after \(expected), with \(outcome.result)"
             }
             if result == .success(.compact) { expected = revision }
+        case .policy(.erase(let erasure)) where outcome.result == .success(.policy):
+            let revision = erasure.revision.number
+            let hasDeletions =
+                revision > keys.first
+                && keys.changes(at: revision).contains {
+                    $0.kind == .delete && !SystemKeyspace.contains($0.current.key)
+                }
+            expected = max(expected, hasDeletions ? revision + 1 : revision)
         default: break
         }
         let compacted = state.view.compacted.number

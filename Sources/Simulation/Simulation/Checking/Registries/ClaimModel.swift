@@ -3,7 +3,7 @@ internal import MVCC
 
 /// Gives the committed entries to a ``NameModel`` for each namespace, and compares its results and its tables with those of the store.
 ///
-/// The model does not know the email steps, outcomes in a topic, or how earlier releases store the blocks of look-alikes.
+/// The model does not know the email steps, outcomes in a topic, erased blocks, or how earlier releases store the blocks of look-alikes.
 /// After those the namespace is read from the store.
 struct ClaimModel {
     private struct Namespace {
@@ -11,10 +11,11 @@ struct ClaimModel {
         var model: NameModel
         /// Whether a block from an earlier release is known only by its form.
         var hasUnnamedBlocks = false
+        var hasErasedBlocks = false
 
         var isModelled: Bool {
             let steps = stored.policy.steps
-            return !steps.contains(.email) && !(stored.isConverting && hasUnnamedBlocks)
+            return !steps.contains(.email) && !hasErasedBlocks && !(stored.isConverting && hasUnnamedBlocks)
                 && !(steps.contains(.lookalike) && hasUnnamedBlocks)
         }
 
@@ -29,6 +30,7 @@ struct ClaimModel {
             }
             let prefix = ClaimName.blocks(in: name)
             for key in view.list(.prefix(prefix)) {
+                hasErasedBlocks = hasErasedBlocks || key.key.starts(with: ClaimName.hiddenBlocks(in: name))
                 for reason in ClaimBlock(key.value).reasons(at: time) {
                     hasUnnamedBlocks = hasUnnamedBlocks || reason.name.isEmpty
                     let name = reason.name.isEmpty ? Array(key.key.dropFirst(prefix.count)) : reason.name

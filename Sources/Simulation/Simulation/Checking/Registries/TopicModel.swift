@@ -22,7 +22,7 @@ struct TopicModel {
             (retention, next, tolerated) = (status.retention, status.next, Int(status.messages))
             initial = status.initial
             messages = view.kept(topic.messages).map { TopicMessage($0, of: topic) }.map {
-                ($0.offset, UInt64($0.payload.count), $0.milliseconds)
+                ($0.offset, $0.payloadBytes, $0.milliseconds)
             }
             for (name, consumer) in TopicConsumer.all(of: topic, in: view) {
                 consumers[name] = Position(offset: consumer.offset, token: consumer.token)
@@ -55,6 +55,7 @@ struct TopicModel {
         let topic =
             switch command {
             case .configure(let topic, _), .update(let topic, _), .publish(let topic, _), .delete(let topic): topic
+            case .erase(let topic, _): topic
             case .commit(let commit): commit.topic
             }
         guard !topic.isReserved else { return nil }
@@ -86,6 +87,10 @@ struct TopicModel {
             topics[topic]?.consumers[commit.consumer] =
                 commit.change == .forget ? nil : Position(offset: offset, token: commit.token)
             expected = .committed(offset)
+        case .erase(_, let offset):
+            expected = .erased
+            let stored = view.get(topic.key(of: offset)).map { TopicMessage($0, of: topic) }
+            guard stored?.isErased != false else { return "leaves offset \(offset) of \(topic.text) as it is" }
         case .delete:
             deletedEnd = max(deletedEnd, topics.removeValue(forKey: topic)?.messages.last.map { $0.offset + 1 } ?? 1)
             expected = .deleted
@@ -140,6 +145,7 @@ struct TopicModel {
         if case .configure = command { return nil }
         if case .update = command { return nil }
         guard let state else { return .notFound }
+        if case .erase(_, let offset) = command, !(state.initial..<state.next).contains(offset) { return .notFound }
         guard case .commit(let commit) = command else { return nil }
         if commit.token < state.consumers[commit.consumer]?.token ?? .min { return .staleToken }
         let advances = commit.change == .advance && commit.offset > state.consumers[commit.consumer]?.offset ?? 0

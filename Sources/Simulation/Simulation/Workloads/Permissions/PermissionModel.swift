@@ -246,7 +246,7 @@ struct PermissionModel {
             } else {
                 [RequiredAccess(KeyRange(key: command.key), .write)]
             }
-        case .registry(.deadline, _): nil
+        case .registry(.deadline, _), .registry(.topic(.erase), _): nil
         case .registry(.hold(let command), let transaction) where election(of: command) != nil:
             (election(of: command).map { [RequiredAccess($0, .readWrite)] } ?? [])
                 + (transaction.map { of(.transaction($0)) } ?? [])
