@@ -21,7 +21,8 @@ def test_markers_are_in_no_new_backup(lab: Lab) -> None:
     sh("""holdfast audit configure audited/ --values; holdfast put audited/a audit-marker; holdfast del audited/a
           holdfast unique configure mail --quarantine 1h; holdfast unique claim mail name-marker owner-marker
           holdfast unique release mail name-marker owner-marker
-          holdfast topic configure events; holdfast topic publish events alive; holdfast topic publish events message-marker
+          holdfast topic configure events; holdfast topic publish events alive
+          holdfast topic publish events message-marker
           holdfast put holdfast/feeds/search '2 61 62'
           holdfast put key-marker result-marker; holdfast del key-marker --prev-kv --request-id once""")
     markers = ["key-marker", "name-marker", "owner-marker", "message-marker", "audit-marker", "result-marker"]
