@@ -57,3 +57,18 @@ def test_physical_compaction_of_etcds_api_erases(lab: Lab) -> None:
           holdfast unique release mail name-marker 7; holdfast put key value-marker""")
     member.call("kv/compaction", revision=member.put("key", "alive"), physical=True)
     expect("it is complete with the response", in_backup(sh, "name-marker", "value-marker", "alive"), ["alive"])
+
+
+def test_quarantine_outlasts_its_journal_record(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    sh("""holdfast topic configure '$audit' --messages 1; holdfast unique configure mail --quarantine 1h
+          holdfast unique claim mail name-marker 7; holdfast unique release mail name-marker 7""")
+    for number in range(20):
+        sh.member.call("/holdfast/v1/topics/configure", topic=f"t{number}")
+    journal = sh("holdfast topic subscribe '$audit' --from oldest --no-follow --hex")
+    expect("the journal has lost the claim", b"name-marker".hex() in journal, False)
+    sh(f"holdfast compaction --physical {REVISION}")
+    expect("the quarantine is hidden", in_backup(sh, "name-marker"), [])
+    sh.fails("holdfast unique claim mail name-marker 8", "quarantine")
+    sh("holdfast unique claim mail name-marker 7")

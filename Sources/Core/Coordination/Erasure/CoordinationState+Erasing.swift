@@ -158,12 +158,12 @@ extension CoordinationState {
     #if Mutations
         private static func isSkipped(_ stage: PendingErasure.Stage) -> Bool {
             switch stage {
-            case .quarantines: hasMutation(.erasureKeepsQuarantines)
+            case .blocks, .quarantines: hasMutation(.erasureKeepsQuarantines)
             case .journal: hasMutation(.erasureKeepsJournal)
             case .registryHistory: hasMutation(.erasureKeepsRegistryHistory)
             case .results: hasMutation(.erasureKeepsResults)
             case .audit: hasMutation(.erasureKeepsAuditValues)
-            case .hiddenKeys, .blocks, .ends, .lastRevision, .done: false
+            case .hiddenKeys, .ends, .lastRevision, .done: false
             }
         }
     #endif
