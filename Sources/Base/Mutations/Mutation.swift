@@ -476,6 +476,15 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case undoDeletesUnasked = 923
     case importAcceptsTruncatedFile = 924
     case timeIncludesLaterWrites = 925
+    case takeoverDropsKeysWithTTL = 930
+    case restoreDropsKeysWithTTL = 931
+    case mirrorKeepsFirstLeaseOfKey = 932
+    case endedKeyLeaseIsUnknown = 933
+    case takeoverRestartsTTL = 934
+    case mirrorVerifyReadsNewestKeys = 935
+    case mirrorVerifyStopsAtFirstPage = 936
+    case feedVerifyReportsLaterChanges = 937
+    case feedVerifyIgnoresValues = 938
     case erasureKeepsResults = 940
     case erasureKeepsJournal = 941
     case erasureKeepsRegistryHistory = 942

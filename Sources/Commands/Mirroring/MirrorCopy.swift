@@ -62,9 +62,7 @@ final class MirrorCopy {
         (self.rulesReader, self.observer) = (rulesReader, observer)
     }
 
-    private var ranges: [Holdfast.KeyRange] {
-        prefix.isEmpty ? [.prefix(Key(SystemKeyspace.prefix)), .all] : [.prefix(Key(prefix))]
-    }
+    private var ranges: [Holdfast.KeyRange] { MirrorSource.ranges(withPrefix: prefix) }
 
     /// Runs until it is cancelled or fails.
     ///
@@ -257,8 +255,8 @@ final class MirrorCopy {
                 let page = try await scan.nextPage(of: source.client)
                 try await checkSource()
                 var part = emptyBatch
-                for version in page { if let full = part.add(version) { try await send(.fill(full)) } }
-                try await send(.fill(part.versions))
+                for version in page { if let full = part.add(version) { try await fill(full, readAt: scan.readAt) } }
+                try await fill(part.versions, readAt: scan.readAt)
             } while !scan.isDone && clock.now < end
             self.scan = scan
             observer.showProgress("copied \(scan.count) keys")
@@ -363,13 +361,30 @@ final class MirrorCopy {
                 complete = keyValue.modified
             }
         #endif
-        try await send(.mirror(full, completing: scan == nil ? complete : .zero))
+        try await send(full, completing: complete)
     }
 
     private func flush(through revision: MVCC.Revision) async throws {
         invariant(revision >= complete, "the copy never goes back")
-        try await send(.mirror(batch.versions, completing: scan == nil ? revision : .zero))
+        try await send(batch.versions, completing: revision)
         (batch, complete) = (emptyBatch, revision)
+    }
+
+    private func send(_ changes: [StoredVersion], completing revision: MVCC.Revision) async throws {
+        let leases = try await leases(of: changes, at: changes.first?.keyValue.modified ?? revision)
+        try await send(.mirror(changes, completing: scan == nil ? revision : .zero, leases: leases))
+    }
+
+    private func fill(_ keys: [StoredVersion], readAt revision: MVCC.Revision) async throws {
+        try await send(.fill(keys, leases: try await leases(of: keys, at: revision)))
+    }
+
+    private func leases(of versions: [StoredVersion], at revision: MVCC.Revision) async throws -> [KeyLease] {
+        let leases = try await source.keyLeases(of: versions, at: revision)
+        guard !leases.isEmpty, claimed.featureLevel < Feature.keyCommands.level else { return leases }
+        claimed.featureLevel = try await target.migrationStatus().featureLevel
+        guard claimed.featureLevel >= Feature.keyCommands.level else { throw MirrorError.keysWithTTLNeedUpgrade }
+        return leases
     }
 
     private func report(sourceRevision: MVCC.Revision? = nil, history: UInt64 = 0) async throws {

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Coordination
 internal import EtcdAPI
 internal import Holdfast
 internal import HoldfastAPI
@@ -23,6 +24,10 @@ final class MirrorSource {
     private(set) var time: TimeResponse? = TimeResponse()
 
     init(_ client: HoldfastClient, prefix: [UInt8]) { (plain, self.prefix) = (client, prefix) }
+
+    static func ranges(withPrefix prefix: [UInt8]) -> [Holdfast.KeyRange] {
+        prefix.isEmpty ? [.prefix(Key(SystemKeyspace.prefix)), .all] : [.prefix(Key(prefix))]
+    }
 
     var client: HoldfastClient { plain.reading(cursor) }
 
@@ -69,6 +74,24 @@ final class MirrorSource {
             throw HoldfastError(.unavailable, .notApplied, "the first site was moved")
         }
         return MVCC.Revision(header.revision)
+    }
+
+    /// The leases of the keys with a TTL among these versions, in one call. No lease may have ended at `revision`.
+    func keyLeases(of versions: [StoredVersion], at revision: MVCC.Revision) async throws -> [KeyLease] {
+        let leased = versions.map(\.keyValue).filter { $0.lease != .none && !SystemKeyspace.contains($0.key) }
+        guard time != nil, !leased.isEmpty else { return [] }
+        var request = MigrationLeasesRequest()
+        (request.ids, request.revision) = (Set(leased.map(\.lease.rawValue)).sorted(), revision.number)
+        do throws(HoldfastError) {
+            return try await client.ask(.migrationLeases, request).leases.map {
+                KeyLease(
+                    MVCC.LeaseID($0.id), TimeToLive(milliseconds: $0.ttlMilliseconds), deadline: $0.deadlineNanoseconds)
+            }
+        } catch {
+            // A cluster with a member of release 0.3.0 has no such keys.
+            guard error.code == .unsupported else { throw error }
+            return []
+        }
     }
 
     /// After a read has failed for its cursor: whether only the revision shows that, so that a later run might miss it.

@@ -5,8 +5,7 @@
         var row: Row {
             let rows: [Row?] = [
                 coreRow, wholeRow, clientRow, lockRow, sweepRow, erasureRow, tenantRow, foundingRow, memoryRow,
-                consumerRow,
-                failoverRow, accessRow, requestRow,
+                consumerRow, failoverRow, copyRow, accessRow, requestRow,
             ]
             guard let row = rows.compactMap({ $0 }).first else { preconditionFailure("\(id) has no row") }
             return row

@@ -35,7 +35,7 @@ import Testing
             .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .defragment, .hash, .hashKV, .snapshot,
             .moveLeader,
             .downgrade, .migrationApply, .migrationDigest, .migrationRules, .upgradeFinish, .auditConfigure,
-            .auditRanges, .auditRead, .erasureErase, .erasureWait, .topicsErase,
+            .auditRanges, .auditRead, .erasureErase, .erasureWait, .topicsErase, .migrationKeys,
             .quotasSet, .quotasClear, .quotasUpdate, .locksFinishRecovery, .certificatesRevoke, .certificatesAccept,
         ]
         #expect(Set(AnyMethod.all.filter { $0.access == .root }) == root)

@@ -278,7 +278,7 @@ import Testing
     private static let rejectedAnyway: Set<AnyMethod> = [
         .memberRemove, .memberPromote, .downgrade, .authenticate, .partitionsRelease, .partitionsDecide,
         .migrationApply,
-        .migrationDigest, .topicsErase,
+        .migrationDigest, .topicsErase, .migrationKeys,
     ]
 
     @Test("the errors of the store, the registries and the users have their conditions")

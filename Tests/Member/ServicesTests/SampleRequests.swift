@@ -176,6 +176,7 @@ enum SampleRequests {
         .leaseLeases: "{}", .status: "{}", .defragment: "{}", .hash: "{}", .hashKV: "{}", .snapshot: "{}",
         .authEnable: "{}", .authDisable: "{}", .authStatus: "{}", .userList: "{}", .roleList: "{}",
         .operationsOpen: "{}", .operationsTime: "{}", .uniqueNamespaces: "{}", .migrationStatus: "{}",
+        .migrationLeases: #"{"ids": [1]}"#, .migrationKeys: #"{"key": "AA==", "range_end": "AA=="}"#,
         .migrationDigest: "{}", .migrationRules: "{}", .upgradeStatus: "{}", .upgradeFinish: "{}",
         .inspectCluster: "{}", .inspectKeys: "{}", .inspectLocks: "{}", .inspectLeases: "{}", .inspectGroups: "{}",
         .inspectChanges: "{}", .inspectRevision: "{}",

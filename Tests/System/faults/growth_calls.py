@@ -17,7 +17,7 @@ NOT_MEASURED = {
         "Cluster/MemberAdd", "Cluster/MemberRemove", "Cluster/MemberUpdate", "Cluster/MemberPromote",
         "Maintenance/MoveLeader", "Maintenance/Downgrade", "Upgrade/Finish"],
     "they touch nothing that grows": ["Health/Watch", "ServerReflection/ServerReflectionInfo"],
-    "the cluster serves no other client then": ["Migration/Apply", "Migration/Digest"],
+    "the cluster serves no other client then": ["Migration/Apply", "Migration/Digest", "Migration/Keys"],
 }
 
 
@@ -337,6 +337,7 @@ def users(bench: Bench, count: int) -> None:
     bench.measure("Auth/AuthStatus", CONSTANT, times=OFTEN)
     for method, fields in [
         ("Auth/UserList", {}), ("Auth/RoleList", {}), ("Migration/Rules", {}),
+        ("Migration/Leases", {"ids": [1]}),
         ("Auth/UserAdd", {"name": "new", "password": "secret"}), ("Auth/RoleAdd", {"name": "new"}),
         ("Auth/UserChangePassword", {"name": "new", "password": "other"}),
         ("Auth/UserGrantRole", {"user": "new", "role": "role0"}),

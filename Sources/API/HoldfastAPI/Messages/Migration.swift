@@ -152,9 +152,91 @@ public struct MigrationRulesResponse: DescribedMessage {
     ]
 }
 
+/// Requests which of these leases are those of keys with a TTL. They may have ended.
+public struct MigrationLeasesRequest: DescribedMessage {
+    /// At most 2,048.
+    public var ids: [Int64] = []
+    /// None of them had ended at this revision. The call fails as compacted if one may be forgotten.
+    public var revision: Int64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationLeasesRequest"
+    public static let fields: MessageFields<Self> = [.int64s(1, "ids", \.ids), .int64(2, "revision", \.revision)]
+}
+
+public struct MigrationLease: DescribedMessage {
+    public var id: Int64 = 0
+    public var ttlMilliseconds: UInt64 = 0
+    /// In cluster time.
+    public var deadlineNanoseconds: UInt64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationLease"
+    public static let fields: MessageFields<Self> = [
+        .int64(1, "id", \.id), .uint64(2, "ttl_milliseconds", \.ttlMilliseconds),
+        .uint64(3, "deadline_nanoseconds", \.deadlineNanoseconds),
+    ]
+}
+
+public struct MigrationLeasesResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    public var leases: [MigrationLease] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationLeasesResponse"
+    public static let fields: MessageFields<Self> = [.header(\.header), .messages(2, "leases", \.leases)]
+}
+
+/// Requests the first keys of a range of a mirror's complete copy. The range is as in etcd's requests, and must have an end.
+public struct MigrationKeysRequest: DescribedMessage {
+    public var key: [UInt8] = []
+    public var rangeEnd: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationKeysRequest"
+    public static let fields: MessageFields<Self> = [.bytes(1, "key", \.key), .bytes(2, "range_end", \.rangeEnd)]
+}
+
+public struct MigrationKey: DescribedMessage {
+    public var key: [UInt8] = []
+    public var value: [UInt8] = []
+    public var modRevision: Int64 = 0
+    public var lease: Int64 = 0
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationKey"
+    public static let fields: MessageFields<Self> = [
+        .bytes(1, "key", \.key), .bytes(2, "value", \.value), .int64(3, "mod_revision", \.modRevision),
+        .int64(4, "lease", \.lease),
+    ]
+}
+
+public struct MigrationKeysResponse: DescribedMessage {
+    public var header: ResponseHeader?
+    /// The keys are as of its revision.
+    public var status: MigrationResponse?
+    public var keys: [MigrationKey] = []
+    /// Where the rest of the range begins; empty after the last page.
+    public var next: [UInt8] = []
+
+    public init() {}
+
+    public static let name = "holdfast.v1.MigrationKeysResponse"
+    public static let fields: MessageFields<Self> = [
+        .header(\.header), .message(2, "status", \.status), .messages(3, "keys", \.keys), .bytes(4, "next", \.next),
+    ]
+}
+
 /// holdfast.v1.Migration.
 extension AnyMethod {
-    static let ofMigration: [AnyMethod] = [.migrationStatus, .migrationApply, .migrationDigest, .migrationRules]
+    static let ofMigration: [AnyMethod] = [
+        .migrationStatus, .migrationApply, .migrationDigest, .migrationRules, .migrationLeases, .migrationKeys,
+    ]
 
     /// For every client: a finished migration has replaced the users, and `holdfast migrate` must still be able to learn that.
     public static let migrationStatus = Method<MigrationStatusRequest, MigrationResponse>(
@@ -169,4 +251,11 @@ extension AnyMethod {
     public static let migrationRules = Method<MigrationRulesRequest, MigrationRulesResponse>(
         "/holdfast.v1.Migration/Rules", .unary, json: .standard, page: .none,
         access: .root, effect: .read, needs: .read)
+    /// It tells no more than Lease/LeaseTimeToLive does.
+    public static let migrationLeases = Method<MigrationLeasesRequest, MigrationLeasesResponse>(
+        "/holdfast.v1.Migration/Leases", .unary, json: .standard, page: .none,
+        access: .anyUser, effect: .read, needs: .read)
+    public static let migrationKeys = Method<MigrationKeysRequest, MigrationKeysResponse>(
+        "/holdfast.v1.Migration/Keys", .unary, json: .standard, page: .none,
+        access: .root, effect: .read, needs: .administration.union(.floor))
 }

@@ -22,7 +22,10 @@ struct RestoreReport {
             : "revision \(revision) was raised to \(restored.revision.number), and goes on from the time of day"
         let leases =
             options.keepsLeases(of: stored.contents.source)
-            ? "leases start with their full TTL (\(restored.leases.count) of them)" : "leases have expired"
+            ? "leases start with their full TTL (\(restored.leases.count) of them)"
+            : restored.leases.count == 0
+                ? "leases have expired"
+                : "the leases of clients have expired, and those of keys with a TTL go on (\(restored.leases.count) of them)"
         let sequences = options.keepsRevisions ? "" : "sequences and the offsets of topics jump too; "
         let authentication = "authentication is \(restored.auth.isEnabled ? "enabled" : "not enabled")"
         return

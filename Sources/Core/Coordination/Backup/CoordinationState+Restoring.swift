@@ -1,3 +1,7 @@
+#if Mutations
+    internal import Mutations
+#endif
+
 public import Bytes
 internal import MVCC
 
@@ -57,12 +61,17 @@ extension CoordinationState {
         if !keepingLeases { new.recoveryMilliseconds = history.longestHoldMilliseconds }
         var table = LeaseTable(grants: leases.grants)
         for (id, lease) in leases.byDeadline where keepingLeases || lease.endsWithKeys {
+            #if Mutations
+                if !keepingLeases, hasMutation(.restoreDropsKeysWithTTL) { continue }
+            #endif
             var kept = lease
             if !lease.endsWithKeys {
                 (kept.deadline, kept.isDeferred) = (Lease.deadline(lease.timeToLive, from: time), false)
             }
             table.insert(id, kept)
         }
+        // A mirror goes on after a move.
+        if first == nil { table.endedKeyLeases = leases.endedKeyLeases }
         new.leases = table
         var restored = self
         // The old cluster may have ended them since.

@@ -14,7 +14,7 @@ public enum Feature: CaseIterable, Sendable {
     case oneLock
     /// The leader ends delays and old messages when their ``Deadline`` is due.
     case deadlines
-    /// A ``KeyCommand`` adds to a number, or puts a key with a lease of its own.
+    /// A ``KeyCommand`` adds to a number, or puts a key with a lease of its own. A mirror copies such leases: ``MirroredLeases``.
     case keyCommands
     /// The ``RevisionTimes`` are part of the state, and of its snapshots.
     case revisionTimes

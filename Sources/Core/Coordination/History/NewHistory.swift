@@ -12,6 +12,8 @@ struct NewHistory {
     var raisedTo: Revision?
     /// The leases that go on; nil for none. With `raisedTo` the others end, as they do by expiry.
     var leases: LeaseTable?
+    /// Keys that only a copy needed. That needs `raisedTo`.
+    var dropped: [[UInt8]] = []
     /// Those of the cluster that the keys are from, if it is another one.
     var rules: AccessRules?
     /// The last known cluster time of that cluster, and this one's at the same moment.
@@ -40,7 +42,9 @@ extension CoordinationState {
                     if hasMutation(.recoveryGrantsAtOnce) { recovery = [] }
                 #endif
             }
-            keys = store(goingOnFrom: keys, at: revision, ending: leased, adding: recovery, time: time).view
+            let next = store(
+                goingOnFrom: keys, at: revision, ending: leased, dropping: new.dropped, adding: recovery, time: time)
+            keys = next.view
         }
         (history.awaitsRevision, history.foundingRevision) = (new.raisedTo != nil, nil)
         leases = new.leases ?? LeaseTable(grants: leases.grants)
@@ -60,8 +64,8 @@ extension CoordinationState {
 
     /// A store that goes on at a later revision, at which the leased keys are deleted as at the end of their leases.
     private func store(
-        goingOnFrom view: StoreView, at revision: Revision, ending leased: LeasedKeys, adding added: [PutOperation],
-        time: UInt64
+        goingOnFrom view: StoreView, at revision: Revision, ending leased: LeasedKeys, dropping dropped: [[UInt8]],
+        adding added: [PutOperation], time: UInt64
     ) -> VersionedStore {
         let keys = leased.leases.flatMap { leased.keys(of: $0) }.sorted(by: KeyRange.precedes)
         let before = VersionedStore(goingOnFrom: view, at: Revision(revision.number - 1), deleting: []).view
@@ -70,7 +74,8 @@ extension CoordinationState {
         #if Mutations
             if !puts.isEmpty, hasMutation(.recoverySkipsLockDelays) { puts = [] }
         #endif
-        return VersionedStore(goingOnFrom: before, at: revision, deleting: keys, putting: puts + added)
+        let deleted = dropped.isEmpty ? keys : (keys + dropped).sorted(by: KeyRange.precedes)
+        return VersionedStore(goingOnFrom: before, at: revision, deleting: deleted, putting: puts + added)
     }
 
     /// The view in which lock delays, reservations, quarantines and messages have the time left that they had at `time`. It takes one revision.

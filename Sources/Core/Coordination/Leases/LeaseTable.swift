@@ -22,6 +22,9 @@ public struct LeaseTable: Sendable {
     private var passed: [LeaseGrant] = []
     /// Leases with ``Lease/endsWithKeys`` that have lost a key in the current write.
     private(set) var vacated: [LeaseID] = []
+    /// Such leases that have ended in the current write.
+    private var ending: [KeyLease] = []
+    public internal(set) var endedKeyLeases = EndedKeyLeases()
 
     /// Leases that have ended since the wheel was built. It keeps their grants until their deadlines, which may be years away.
     private var ended = 0
@@ -30,7 +33,7 @@ public struct LeaseTable: Sendable {
     private static let endedKept = 16_384
 
     /// A lease has its entry in a shard and its grant in the wheel, at worst in a slot of its own.
-    var memoryBytes: Int { 192 * count + 96 * min(ended, wheel.count) }
+    var memoryBytes: Int { 192 * count + 96 * min(ended, wheel.count) + endedKeyLeases.memoryBytes }
 
     public init() {}
 
@@ -39,6 +42,17 @@ public struct LeaseTable: Sendable {
 
     public subscript(id: LeaseID) -> Lease? {
         shards.isEmpty ? nil : shards[Self.shard(of: id)][id]
+    }
+
+    /// The lease if it has ``Lease/endsWithKeys``, also if it is among the ``endedKeyLeases``.
+    public func keyLease(_ id: LeaseID) -> KeyLease? {
+        guard let lease = self[id] else {
+            #if Mutations
+                if endedKeyLeases[id] != nil, hasMutation(.endedKeyLeaseIsUnknown) { return nil }
+            #endif
+            return endedKeyLeases[id]
+        }
+        return lease.endsWithKeys ? KeyLease(id, lease.timeToLive, deadline: lease.deadline) : nil
     }
 
     static func exists(_ id: LeaseID, in shards: [[LeaseID: Lease]]) -> Bool {
@@ -76,6 +90,15 @@ public struct LeaseTable: Sendable {
         insert(id, lease)
         counts.granted &+= 1
         return lease
+    }
+
+    /// Grants a lease of another cluster, unless its ID is in use. Its deadline must be in this cluster's time.
+    mutating func `continue`(_ other: KeyLease) {
+        guard self[other.id] == nil else { return }
+        grants += 1
+        var lease = Lease(generation: grants, timeToLive: other.timeToLive, deadline: other.deadline)
+        lease.endsWithKeys = true
+        insert(other.id, lease)
     }
 
     /// Later grants get higher generations than this.
@@ -131,7 +154,8 @@ public struct LeaseTable: Sendable {
     }
 
     mutating func remove(_ id: LeaseID) {
-        guard !shards.isEmpty, shards[Self.shard(of: id)].removeValue(forKey: id) != nil else { return }
+        guard !shards.isEmpty, let lease = shards[Self.shard(of: id)].removeValue(forKey: id) else { return }
+        if lease.endsWithKeys { ending.append(KeyLease(id, lease.timeToLive, deadline: lease.deadline)) }
         count -= 1
         attached.remove(id)
         ended += 1
@@ -156,8 +180,18 @@ public struct LeaseTable: Sendable {
 
     mutating func noteIfAdjacentDeletions(_ changes: [Change]) -> Bool { attached.noteIfAdjacentDeletions(changes) }
 
-    /// Call this when a write is complete: a later change of the same write may have attached another key.
-    mutating func endVacated() {
+    /// Whether ``endCommand(at:time:compacted:)`` has anything to do.
+    var followsCommands: Bool { !vacated.isEmpty || !ending.isEmpty || endedKeyLeases.count > 0 }
+
+    /// Call this when a command is complete: a later change of the same write may have attached another key.
+    mutating func endCommand(at revision: Revision, time: UInt64, compacted: Revision) {
+        if !vacated.isEmpty { endVacated() }
+        for lease in ending { endedKeyLeases.add(lease, endedAt: revision, time: time) }
+        ending = []
+        endedKeyLeases.forget(through: compacted, at: time)
+    }
+
+    private mutating func endVacated() {
         defer { vacated = [] }
         #if Mutations
             if hasMutation(.leaseOutlivesItsKey) { return }

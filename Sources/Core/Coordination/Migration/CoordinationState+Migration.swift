@@ -74,14 +74,14 @@ extension CoordinationState {
         case .add(let versions, let complete):
             for version in versions { _ = copy.keys.add(version) }
             copy.complete = complete
-        case .mirror(let versions, let complete):
-            copy.receive { for version in versions { _ = $0.addToItsKeyspace(version) } }
+        case .mirror(let versions, let complete, let leases):
+            copy.receive { $0.receive(versions, leases) { $0.addToItsKeyspace($1) } }
             guard complete > .zero else { break }
             if let keys = copy.newKeys.take() { copy.keys = keys }
             copy.complete = complete
-        case .fill(let versions):
+        case .fill(let versions, let leases):
             copy.receive { keys in
-                for version in versions { keys.fill(version) }
+                keys.receive(versions, leases) { $0.fill($1) }
                 keys.compact(to: Revision(keys.last.revision))
             }
         case .rules:
@@ -153,8 +153,8 @@ extension MigrationCopy {
         case .restart(let compacted): !keepsCopy || compacted >= complete
         case .abort: true
         case .add(let versions, let next): mirror == nil && follows(versions, completing: next)
-        case .mirror(_, let next) where newKeys != nil: next == .zero || next >= complete
-        case .mirror(let versions, let next): mirror != nil && follows(versions, completing: next)
+        case .mirror(_, let next, _) where newKeys != nil: next == .zero || next >= complete
+        case .mirror(let versions, let next, _): mirror != nil && follows(versions, completing: next)
         case .fill: mirror != nil && (complete == .zero || newKeys != nil)
         case .rules: mirror != nil
         case .report(let report): mirror.map { $0.report.prefix == report.prefix } ?? (complete == .zero)

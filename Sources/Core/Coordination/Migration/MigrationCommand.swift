@@ -7,7 +7,7 @@ public enum MigrationCommand: Hashable, Sendable {
     case claim(source: UInt64)
     /// The steps of an attempt are numbered from 1. A step that was applied before changes nothing.
     case step(attempt: UInt64, number: UInt64, MigrationStep)
-    /// Makes the mirror of the cluster with this ID the store, as a restore would: with higher revisions, and without leases.
+    /// Makes the mirror of the cluster with this ID the store, as a restore would: with higher revisions, and without the leases of clients.
     case takeOver(source: UInt64)
 }
 
@@ -27,17 +27,25 @@ public enum MigrationStep: Hashable, Sendable {
     case abort
     /// Marks the copy as a mirror, records how far behind it is, and compacts it.
     case report(MirrorReport)
-    /// Like `add`, for a mirror. The versions may be those of registries too.
-    case mirror([StoredVersion], completing: Revision)
+    /// Like `add`, for a mirror. The versions may be those of registries too. `leases` are those of the keys with a TTL among them.
+    case mirror([StoredVersion], completing: Revision, leases: [KeyLease] = [])
     /// Adds keys that have not changed since the revision of `restart`, between the changes that followed it. The copy must not be complete.
-    case fill([StoredVersion])
+    case fill([StoredVersion], leases: [KeyLease] = [])
     /// Takes the bytes of `tables` as the ``AccessRules`` of a mirror.
     case rules
 
     public var versions: [StoredVersion] {
         switch self {
-        case .add(let versions, _), .mirror(let versions, _), .fill(let versions): versions
+        case .add(let versions, _), .mirror(let versions, _, _), .fill(let versions, _): versions
         case .restart, .compact, .tables, .finish, .abort, .report, .rules: []
+        }
+    }
+
+    /// A step has any only from ``Feature/keyCommands`` on.
+    public var leases: [KeyLease] {
+        switch self {
+        case .mirror(_, _, let leases), .fill(_, let leases): leases
+        case .add, .restart, .compact, .tables, .finish, .abort, .report, .rules: []
         }
     }
 
@@ -79,17 +87,18 @@ extension MigrationCommand {
             case .finish(let revision, let grace): begin(.finish, revision.number, Int64(grace.milliseconds))
             case .abort: begin(.abort)
             case .rules: begin(.rules)
-            case .fill(let versions):
+            case .fill(let versions, _):
                 begin(.fill, Int64(versions.count))
                 for version in versions { version.encode(to: &bytes) }
             case .report(let report):
                 begin(.report)
                 report.encode(to: &bytes)
                 report.details?.encode(to: &bytes)
-            case .mirror(let versions, let complete):
+            case .mirror(let versions, let complete, _):
                 begin(.mirror, complete.number, Int64(versions.count))
                 for version in versions { version.encode(to: &bytes) }
             }
+            for lease in step.leases { lease.encode(to: &bytes) }
         }
     }
 
@@ -111,7 +120,8 @@ extension MigrationCommand {
             step = .report(report)
         case .mirror:
             let complete = try reader.revision(atLeast: .zero)
-            step = .mirror(try reader.versions(ofRegistriesToo: true), completing: complete)
+            step = .mirror(
+                try reader.versions(ofRegistriesToo: true), completing: complete, leases: try reader.keyLeases())
         case .restart: step = .restart(compacted: try reader.revision(atLeast: .nothingCompacted))
         case .add:
             let complete = try reader.revision(atLeast: .zero)
@@ -124,7 +134,7 @@ extension MigrationCommand {
             step = .finish(at: revision, leaseGrace: TimeToLive(milliseconds: grace))
         case .abort: step = .abort
         case .rules: step = .rules
-        case .fill: step = .fill(try reader.versions(ofRegistriesToo: true))
+        case .fill: step = .fill(try reader.versions(ofRegistriesToo: true), leases: try reader.keyLeases())
         }
         self = .step(attempt: first, number: number, step)
     }
@@ -149,6 +159,16 @@ extension CommandReader {
         let number = try signed()
         guard (lowest.number...VersionedStore.revisionMax).contains(number) else { throw Malformed() }
         return Revision(number)
+    }
+
+    /// They end their command.
+    fileprivate mutating func keyLeases() throws(Malformed) -> [KeyLease] {
+        var leases: [KeyLease] = []
+        while !cursor.isAtEnd {
+            guard leases.count < MigrationStep.versionsMax else { throw Malformed() }
+            leases.append(try KeyLease(&self))
+        }
+        return leases
     }
 
     fileprivate mutating func versions(ofRegistriesToo: Bool = false) throws(Malformed) -> [StoredVersion] {

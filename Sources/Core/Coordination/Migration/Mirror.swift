@@ -139,6 +139,7 @@ extension CoordinationState {
             new.clocks = (theirs * 1_000_000, mirror.reportedAt)
         }
         if allows(.oneLock) { new.recoveryMilliseconds = mirror.report.details?.longestHoldMilliseconds ?? 0 }
+        if allows(.keyCommands) { continueLeases(in: &new, after: mirror.report, at: time(at: place)) }
         if allows(.takeoverAncestors), let source = mirror.report.details?.sourceBookmark {
             history.ancestors = .takingOver(from: source, at: complete)
             #if Mutations

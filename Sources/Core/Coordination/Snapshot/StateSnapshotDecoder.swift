@@ -193,7 +193,7 @@ public struct StateSnapshotDecoder: Sendable {
         }
     }
 
-    /// Reads a section, which must have no further bytes. All sections except `leases`, `operations` and `auditRecords` occur once at most.
+    /// Reads a section, which must have no further bytes. All sections except `leases`, `endedKeyLeases`, `operations` and `auditRecords` occur once at most.
     private mutating func read(
         _ section: StateSnapshotFormat.Section, _ reader: inout CommandReader
     ) throws(CommandReader.Malformed) {
@@ -211,6 +211,7 @@ public struct StateSnapshotDecoder: Sendable {
             guard grants > 0 else { throw CommandReader.Malformed() }
             leases = LeaseTable(grants: grants)
         case .leases where leases != nil: try readLeases(&reader)
+        case .endedKeyLeases where leases != nil: try leases?.endedKeyLeases.read(&reader)
         case .alarms where alarms == nil: alarms = try Self.alarms(&reader)
         case .pledges where members?.pledges.isEmpty == true:
             while !reader.cursor.isAtEnd {
@@ -235,6 +236,7 @@ public struct StateSnapshotDecoder: Sendable {
             operations?.issued = try reader.varint()
         case .operations where operations != nil: try operations?.read(&reader)
         case .place, .members, .grants, .leases, .alarms, .auth, .issued, .operations, .registryHistory,
+            .endedKeyLeases,
             .pledges, .migration, .quotas, .audit, .auditRecords, .removedNames, .auditLosses, .history, .accessAudit,
             .revisionTimes, .lastErasure, .erasing, .end:
             throw CommandReader.Malformed()

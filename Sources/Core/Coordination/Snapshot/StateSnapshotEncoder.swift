@@ -13,6 +13,7 @@ public struct StateSnapshotEncoder: Sendable {
     private let audit: AuditLog
     private var auditCursor = (range: 0, record: 0)
     private var shard = 0
+    private var shardOfEnded = 0
     private var isHeadComplete = false
     private var store: SnapshotEncoder
     /// The new copy of a mirror, which follows the store.
@@ -80,6 +81,10 @@ public struct StateSnapshotEncoder: Sendable {
     private mutating func makeHead() {
         if let records = audit.encodeRecords(from: &auditCursor) {
             head.append(section: .auditRecords, records)
+            return checksum.add(head)
+        }
+        if let ended = leases.endedKeyLeases.encode(from: &shardOfEnded) {
+            head.append(section: .endedKeyLeases, ended)
             return checksum.add(head)
         }
         if shard >= leases.shards.count, shard - leases.shards.count < ClientRequestTable.shardCount,

@@ -9,6 +9,7 @@
 ///     grants:  how many leases were ever granted (varint)              absent if there was none
 ///     leases:  count · id (8 bytes) · generation · time to live in ms · deadline (8 bytes) · flags (1 deferred, 2 broken, 4 ends with its keys) of each
 ///              one section for each shard with leases, in order of shards, each in ascending order of ids
+///     ended key leases: see ``EndedKeyLeases``     absent if none has ever ended; from feature level 7
 ///     alarms:  count · member (8 bytes) · kind · raised by a member itself (0 or 1) of each     absent if there is none
 ///     issued:  the last client id that was issued (varint)            absent if no request ID was ever used
 ///     operations: clients and named requests of a shard; one section for each shard with any
@@ -55,6 +56,7 @@ enum StateSnapshotFormat {
         case lastErasure = 26
         case erasing = 27
         case revisionTimes = 28
+        case endedKeyLeases = 33
     }
 
     /// The maximum applied index that a decoder accepts, so that counting on from it does not overflow.

@@ -46,12 +46,20 @@ public struct KeyspaceImport: Sendable {
         return true
     }
 
-    /// Adds a key whose last change is at or before the compacted revision, in any order. Does nothing for other versions, or if the key is known.
-    public mutating func fill(_ version: StoredVersion) {
+    /// Adds a key whose last change is at or before the compacted revision, in any order. Returns false for other versions, or if the key is known.
+    @discardableResult
+    public mutating func fill(_ version: StoredVersion) -> Bool {
         let key = version.keyValue.key
         guard version.isValidInItsKeyspace, !version.isDeletion, version.keyValue.modified <= keyspace.floor,
             view.versions(of: key, through: view.revision, atMost: 1).isEmpty
-        else { return }
+        else { return false }
+        insert(version)
+        return true
+    }
+
+    /// Adds a version of a registry's key that has the revision and order of the user's version which was just added or filled.
+    public mutating func addBeside(_ version: StoredVersion) {
+        guard version.isValidInItsKeyspace, SystemKeyspace.contains(version.keyValue.key) else { return }
         insert(version)
     }
 

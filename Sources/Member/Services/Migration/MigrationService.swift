@@ -37,6 +37,15 @@ final class MigrationService: Service {
             Route(.migrationRules) { [self] request, call throws(RequestError) in
                 member.read(call) { [unowned self] in respondWithRules(unless: request.version, call) }
             },
+            Route(.migrationLeases) { [self] request, call throws(RequestError) in
+                guard request.ids.count <= MigrationStep.versionsMax else {
+                    throw RequestError(.invalidArgument, "holdfast: at most \(MigrationStep.versionsMax) leases")
+                }
+                member.list(call) { [unowned self] () throws(RequestError) in try respondWithLeases(request, call) }
+            },
+            Route(.migrationKeys) { [self] request, call throws(RequestError) in
+                member.list(call) { [unowned self] () throws(RequestError) in try respondWithKeys(request, call) }
+            },
             Route(.migrationStatus) { [self] request, call throws(RequestError) in
                 let read = { [unowned self] in respond(member.node.state.migration?.status ?? .none, call) }
                 if request.serializable { read() } else { member.read(call, read) }
@@ -67,6 +76,10 @@ final class MigrationService: Service {
                 + Self.stepOverheadBytes
         else {
             throw RequestError(.requestTooLarge)
+        }
+        if case .step(_, _, let step) = command, !step.leases.isEmpty, !member.node.state.allows(.keyCommands) {
+            throw RequestError(
+                .failedPrecondition, "holdfast: keys with a TTL need feature level \(Feature.keyCommands.level)")
         }
         try checkRoom(for: command)
         let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
@@ -155,6 +168,10 @@ final class MigrationService: Service {
     }
 
     private func respond(_ status: MigrationStatus, at revision: Revision? = nil, _ call: Call) {
+        call.respond(response(status, at: revision).encoded())
+    }
+
+    private func response(_ status: MigrationStatus, at revision: Revision? = nil) -> MigrationResponse {
         var response = MigrationResponse()
         response.header = member.header(revision)
         response.authenticates = member.node.state.willAuthenticate
@@ -177,6 +194,57 @@ final class MigrationService: Service {
             response.sourceBookmark = mirror.report.details?.sourceBookmark?.text ?? ""
         case .finished(let source, let revision):
             (response.state, response.source, response.revision) = (.finished, source, revision.number)
+        }
+        return response
+    }
+
+    private func respondWithLeases(_ request: MigrationLeasesRequest, _ call: Call) throws(RequestError) {
+        let table = member.node.state.leases
+        var response = MigrationLeasesResponse()
+        response.header = member.header()
+        for id in request.ids.lazy.map({ LeaseID($0) }) {
+            if let lease = table.keyLease(id) {
+                var found = MigrationLease()
+                (found.id, found.ttlMilliseconds) = (id.rawValue, lease.timeToLive.milliseconds)
+                found.deadlineNanoseconds = lease.deadline
+                response.leases.append(found)
+            } else if table[id] == nil, request.revision < table.endedKeyLeases.forgottenThrough.number {
+                throw RequestError(StoreError.compacted)
+            }
+        }
+        call.respond(response.encoded())
+    }
+
+    private static let pageKeysMax = 2_048
+    private static let pageBytes = 1 << 20
+
+    private func respondWithKeys(_ request: MigrationKeysRequest, _ call: Call) throws(RequestError) {
+        guard case .copying(let copy) = member.node.state.migration, copy.mirror != nil, copy.isComplete else {
+            throw RequestError(.failedPrecondition, "holdfast: this cluster is not a mirror with a complete copy")
+        }
+        guard !request.key.isEmpty, !request.rangeEnd.isEmpty else {
+            throw RequestError(.invalidArgument, "holdfast: key and range_end must not be empty")
+        }
+        let status = response(Migration.copying(copy).status)
+        var (response, count, bytes) = (MigrationKeysResponse(), 0, 0)
+        (response.header, response.status) = (member.header(), status)
+        let keysMax = member.slice(Self.pageKeysMax)
+        copy.view.scan(KeyRange(key: request.key, end: request.rangeEnd)) { key, value in
+            if count == keysMax || bytes >= Self.pageBytes { response.next = Array(key) }
+            (count, bytes) = (count + 1, bytes + key.count + value.count)
+            return response.next.isEmpty
+        }
+        // A later revision may have arrived in part.
+        let query = RangeQuery(
+            KeyRange(key: request.key, end: response.next.isEmpty ? request.rangeEnd : response.next),
+            revision: min(Revision(status.revision), copy.view.revision))
+        let found: [MVCC.KeyValue]
+        do throws(StoreError) { found = try copy.view.range(query).keyValues } catch { throw RequestError(error) }
+        for keyValue in found where !keyValue.key.starts(with: MirroredLeases.prefix) {
+            var key = MigrationKey()
+            (key.key, key.value) = (keyValue.key, keyValue.value)
+            (key.modRevision, key.lease) = (keyValue.modified.number, keyValue.lease.rawValue)
+            response.keys.append(key)
         }
         call.respond(response.encoded())
     }

@@ -1,5 +1,5 @@
 package import Coordination
-internal import MVCC
+package import MVCC
 
 /// D1: a recovered state is compared as a whole with its source.
 extension CommittedHistory {
@@ -21,9 +21,8 @@ extension CommittedHistory {
         guard revision >= keys.first else { return nil }
         let kept = other.leases(at: other.firstMoment)
         let keepsLeases = kept.contains { other.lease($0, at: other.firstMoment)?.endsWithKeys == false }
-        // A copy that keeps one key with a TTL keeps all of them.
         let expected = keys.everything(at: revision).filter {
-            keepsLeases || $0.lease == .none || (!kept.isEmpty && isOfKey($0.lease, at: revision))
+            keepsLeases || $0.lease == .none || isOfKey($0.lease, at: revision)
         }
         let first = other.keys.everything(at: other.keys.first)
         let (found, source) = (first.compactMap(Self.lasting), expected.compactMap(Self.lasting))
@@ -32,11 +31,35 @@ extension CommittedHistory {
             difference(ofRules: $0, from: moments(at: revision).lowerBound, mayBeLimited: true)
         }
             ?? difference(ofQuotas: other.quotas.versions[0]) ?? repeatedAuthRevision(in: other)
+            ?? difference(ofTimesLeft: other, from: revision)
             ?? (keepsLeases ? nil : missingRecovery(in: other, after: revision))
     }
 
-    private func isOfKey(_ id: LeaseID, at revision: Int64) -> Bool {
+    /// Whether it is the lease of a key with a TTL.
+    package func isOfKey(_ id: LeaseID, at revision: Int64) -> Bool {
         moments(at: revision).contains { lease(id, at: $0)?.endsWithKeys == true }
+    }
+
+    /// A key with a TTL does not expire earlier in a successor, by the time that it had left at the end of the revision.
+    ///
+    /// - Parameter gainMax: by how many nanoseconds it may expire later, by the time at the start of the revision.
+    package func difference(ofTimesLeft other: CommittedHistory, from revision: Int64, gainMax: Int = .max) -> String? {
+        let (span, start) = (moments(at: revision), other.moments[other.firstMoment].time)
+        // Cluster time is up to a second ahead of the last entry, and a first leader needs a moment.
+        let end = moments[min(span.upperBound, now)].time + 2_000_000_000
+        for id in other.leases(at: other.firstMoment).sorted() {
+            guard let kept = other.lease(id, at: other.firstMoment), kept.endsWithKeys,
+                let source = span.lazy.compactMap({ self.lease(id, at: $0) }).first
+            else { continue }
+            let (left, deadline) = (Int(kept.deadlines[0].time) - Int(start), Int(source.deadlines[0].time))
+            let gain = left - (deadline - Int(moments[span.lowerBound].time))
+            guard kept.milliseconds != source.milliseconds || left < deadline - Int(end) || gain > gainMax else {
+                continue
+            }
+            return
+                "gives lease \(id.rawValue) \(left / 1_000_000) ms, which is \(gain / 1_000_000) ms more than it had left"
+        }
+        return nil
     }
 
     /// L13: a history in which leases have ended waits for their holders.
