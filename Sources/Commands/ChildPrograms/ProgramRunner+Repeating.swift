@@ -68,6 +68,13 @@ extension ProgramRunner {
         return ending.code
     }
 
+    /// The same for the program of the settings, without input. The process has its output.
+    package func runForOutput() async throws -> (code: Int32, process: any SupervisedProcess) {
+        let run = try await runProgram(in: nil, variables: [:], input: []) { true }
+        guard run.ending.interruption == nil, stopSignal == nil else { throw CancellationError() }
+        return (run.ending.code, run.process)
+    }
+
     /// Runs the program until it exits with 0 by itself. Each failure is reported, and followed by a pause that grows while the runs are short.
     ///
     /// - Parameter subject: for messages, such as `partition 3`.

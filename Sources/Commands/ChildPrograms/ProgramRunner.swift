@@ -23,6 +23,8 @@ package final class ProgramRunner: Sendable {
         package var keepsDaemons = false
         /// Whether repeated programs read the standard input of the command.
         package var sharesInput = false
+        /// See ``ProgramStart/spoolsOutput``.
+        package var spoolsOutput = false
 
         package init(_ kind: LifeCycle.Kind, _ command: [String]) { (self.kind, self.command) = (kind, command) }
     }
@@ -208,6 +210,7 @@ package final class ProgramRunner: Sendable {
                             command: command, variables: variables, input: input,
                             sharesTerminal: state.withLock { $0.lifeCycle.sharesTerminal })
                         start.capturesOutput = settings.outputKey != nil
+                        start.spoolsOutput = settings.spoolsOutput
                         let process = command.isEmpty ? NoProgram() : try launcher.start(start)
                         return state.withLock { state -> (Int, any SupervisedProcess) in
                             state.started += 1

@@ -24,10 +24,14 @@ package protocol SupervisedProcess: Sendable {
 
     /// After the end of all its processes: what they have written to standard output, with ``ProgramStart/capturesOutput``.
     func output() throws -> [UInt8]
+
+    /// The same in parts, with ``ProgramStart/spoolsOutput``. Empty at the end.
+    func output(at offset: Int, atMost count: Int) throws -> [UInt8]
 }
 
 extension SupervisedProcess {
     package func output() -> [UInt8] { [] }
+    package func output(at offset: Int, atMost count: Int) -> [UInt8] { [] }
 }
 
 /// A stand-in for a program that starts no process.
@@ -92,6 +96,8 @@ package struct ProgramStart: Sendable {
     package var sharesTerminal: Bool
     /// Whether its standard output goes to ``SupervisedProcess/output()``, instead of that of this process.
     package var capturesOutput = false
+    /// The same for ``SupervisedProcess/output(at:atMost:)``, which has no limit.
+    package var spoolsOutput = false
 
     package init(command: [String], variables: [String: String], input: [UInt8]? = nil, sharesTerminal: Bool = false) {
         (self.command, self.variables, self.input, self.sharesTerminal) = (command, variables, input, sharesTerminal)

@@ -28,6 +28,14 @@ extension Operator {
                 try await firstCopy.copy(from: source, to: SecondSite(target), by: mirror)
             }
         }
+        world.addClient("verifier") { source in
+            while !run.isStopping, !mayEnd.value {
+                try await sleep(for: .seconds(3) + part(of: .seconds(6)))
+                let flags = source.configuration.flags(as: "from") + second.flags(as: "to").prefix(1)
+                let result = try await commands.execute("mirror verify", flags)
+                commands.require(result.code < 2 && result.differences.isEmpty, "a mirror has no difference", result)
+            }
+        }
         try await withThrowingTaskGroup(of: Void.self) { group in
             if run.choose(below: 3) > 0 { group.addTask { try await interruptSecondSite() } }
             defer { group.cancelAll() }

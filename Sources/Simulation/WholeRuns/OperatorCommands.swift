@@ -23,6 +23,7 @@ enum OperatorCommands {
         ] + destination,
         "mirror start": ["from", "to", "prefix", "allow-no-auth"] + destination,
         "mirror status": ["to"] + destination,
+        "mirror verify": ["from", "to"] + destination,
         "mirror takeover": ["from", "to", "force"] + destination,
         "mirror drop": ["to"] + destination,
         "recovery finish": [],

@@ -19,7 +19,7 @@ import Testing
 
     @Test func `missing methods, messages and fields are added, and comments stay`() {
         let lines = written.text.components(separatedBy: "\n")
-        let without = lines.filter { !$0.contains("rpc Leases(") && $0 != "  uint64 raft_term = 4;" }
+        let without = lines.filter { !$0.contains("rpc Leases(Inspect") && $0 != "  uint64 raft_term = 4;" }
         #expect(without.count == lines.count - 2)
         #expect(text(keepingCommentsOf: without.joined(separator: "\n")) == written.text)
         #expect(text(keepingCommentsOf: "").contains("\n\nmessage OpenRequest {}\n"))

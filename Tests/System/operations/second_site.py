@@ -4,14 +4,17 @@ import contextlib
 import json
 import signal
 import socket
+import sqlite3
 import subprocess
+import sys
 import threading
 import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from harness import ALL_KEYS, Lab, Member, Process, attempt, encode, expect, programs, rejection, run, wait_until
+from harness import ALL_KEYS, ROOT, Lab, Member, Process, attempt, encode, expect, programs, rejection, run, wait_until
 from harness.certificates import Authority
+from harness.examples import example
 from harness.ports import free_port
 
 TIMEOUT = ["--timeout", "60s"]
@@ -71,6 +74,113 @@ def test_users_are_mirrored(lab: Lab) -> None:
         if not server.is_etcd:
             expect("the quota holds", "the quota of" in rejection(second.put, "tenant/b"))
             second.log_in("ann", "new")
+
+
+def test_new_password_of_the_mirror(lab: Lab) -> None:
+    first, second = lab.member().start(), lab.member().start()
+    protect(first, "old")
+    following = mirror(lab, first, second, "--user", "root:old")
+    wait_for_revision(second, first.put("key"))
+    holdfast(first, "user passwd root --new-user-password new --user root:old")
+    expect("it ends, and says what to do", (following.exit_code(), "set it there too" in following.output()), (1, True))
+    holdfast(second, "user passwd root --new-user-password new --user root:old")
+    mirror(lab, first, second, "--user", "root:new")
+    first.log_in("root", "new")
+    wait_for_revision(second, first.put("key"))
+    expect("the old password has ended", "failed" in rejection(second.log_in, "root", "old"))
+
+
+def hours_left(member: Member, lease: str) -> int:
+    return round(int(member.call("lease/timetolive", ID=lease)["TTL"]) / 3600)
+
+
+def test_keys_with_a_ttl_survive_a_takeover(lab: Lab) -> None:
+    for flags in [[], ["--prefix", "a/"]]:
+        first, second = lab.member().start(), lab.member().start()
+        for key in ["a/early", "a/again", "a/permanent"]:
+            holdfast(first, f"put {key} 1 --ttl 10h")
+        following = mirror(lab, first, second, *flags)
+        wait_for_revision(second, first.put("a/session", lease=first.call("lease/grant", TTL=36000)["ID"]))
+        holdfast(first, "put a/again 2 --ttl 20h")
+        holdfast(first, "put a/late 1 --ttl 30h")
+        wait_for_revision(second, first.put("a/permanent"))
+        following.stop()
+        expect("it takes over", at_second(second, "takeover", "--force", *TIMEOUT).returncode, 0)
+        pairs = second.keys()
+        left = [(pair["key"], hours_left(second, pair["lease"]) if "lease" in pair else None) for pair in pairs]
+        expected = [("a/again", 20), ("a/early", 10), ("a/late", 30), ("a/permanent", None)]
+        expect("the keys have the hours that they had left", left, [(encode(key), hours) for key, hours in expected])
+
+
+def varint(number: int) -> bytes:
+    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
+
+
+def skip_changes(second: Member, revision: int) -> None:
+    """Claims the second site, and tells it that nothing has changed up to this revision."""
+
+    def apply(action: int, *fields: int) -> int:
+        command = bytes([22, 1, action]) + b"".join(map(varint, fields))
+        return int(second.call("/holdfast/v1/migration/apply", command=encode(command))["attempt"])
+
+    attempt_number = apply(1, int(second.call("/holdfast/v1/migration/status")["source"]))
+    apply(9, attempt_number, 1, revision, 0)
+
+
+def verdict(done: subprocess.CompletedProcess[str]) -> tuple[int, list[str]]:
+    """The exit code of a `verify`, and its differences."""
+    return done.returncode, [" ".join(line.split()) for line in done.stdout.splitlines()[:-1]]
+
+
+def put_documents(member: Member) -> int:
+    for start in range(0, 3000, 100):
+        member.put_all((f"documents/{number:04}", f"text {number}") for number in range(start, start + 100))
+    return member.put("documents/empty", "")
+
+
+def test_planted_difference_in_a_mirror(lab: Lab) -> None:
+    first, second = lab.member().start(), lab.member().start()
+    verify = ["verify", "--from", first.url, *TIMEOUT]
+    expect("no copy cannot be compared", verdict(at_second(second, *verify)), (1, []))
+    following = mirror(lab, first, second)
+    wait_for_revision(second, put_documents(first))
+    following.stop()
+    first.put("documents/0007", "changed")
+    first.call("kv/deleterange", key=encode("documents/2500"))
+    revision = first.put("documents/new")
+    expect("a lag is no difference", verdict(at_second(second, *verify)), (0, []))
+    skip_changes(second, revision)
+    mirror(lab, first, second)
+    wait_for_revision(second, first.put("documents/0008"))
+    expect("skipped changes are", verdict(at_second(second, *verify)),
+           (3, ["changed documents/0007", "extra documents/2500", "missing documents/new"]))
+
+
+def test_planted_difference_in_the_index_of_the_manual(lab: Lab) -> None:
+    member = lab.member().start()
+    for name, word in [("index.py", "fts5"), ("list.py", "order by key")]:
+        Path(name).write_text(example(f"{ROOT}/Sources/Manual/feeds.md", "python", word), encoding="utf-8")
+    options = ["--endpoints", member.url, *TIMEOUT, "--"]
+
+    def verify(*program: str) -> tuple[int, list[str]]:
+        return verdict(attempt(lab.holdfast, "feed", "verify", "search", *options, *program))
+
+    listing = [sys.executable, "list.py", "index.db"]
+    expect("a feed without a position cannot be compared", verify(*listing), (1, []))
+    for number in range(20):
+        member.put(f"documents/{number:04}", f"text {number}" * 4000 * (number % 2))
+    lab.start("feed", lab.holdfast, "feed", "follow", "search", "documents/", "--prefix", *options,
+              sys.executable, "index.py", "index.db")
+    wait_until("the feed has a position", lambda: member.get("holdfast/feeds/search") is not None)
+    member.put("documents/0001", "changed meanwhile")
+    expect("the index is right", verify(*listing), (0, []))
+    expect("a program that fails is no difference", verify("sh", "-c", "exit 3"), (1, []))
+    with contextlib.closing(sqlite3.connect("index.db", timeout=600)) as index, index:
+        index.execute("update documents set text = 'wrong' where key = ?", [b"documents/0007"])
+        index.execute("delete from documents where key = ?", [b"documents/0012"])
+        index.execute("insert into documents values (?, '')", [b"documents/ghost"])
+    expect("planted differences are found", verify(*listing),
+           (3, ["changed documents/0007", "missing documents/0012", "extra documents/ghost"]))
 
 
 def test_users_that_cannot_be_read(lab: Lab) -> None:

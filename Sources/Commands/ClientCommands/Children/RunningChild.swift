@@ -13,18 +13,21 @@ final class RunningChild: SupervisedProcess {
     private let wasDismissed = Atomic(false)
     /// A file in memory. Unlike a pipe it needs no reader while the program runs.
     private let outputFile = Mutex<InputFile?>(nil)
+    private let spool: SpoolFile?
 
     /// - Parameter environment: the variables that all programs of the command get.
     init(_ start: ProgramStart, environment: [String: String]) throws(CommandError) {
         let name = start.command.first ?? ""
         guard let path = ProgramPath.find(name, in: environment) else { throw CommandError(missingProgram: name) }
         let variables = environment.merging(start.variables) { $1 }.map { $0.key + "=" + $0.value }.sorted()
+        let spool = start.spoolsOutput ? try SpoolFile(environment: environment) : nil
+        self.spool = spool
         do throws(SystemError) {
             let file = try start.input.map(InputFile.init)
             defer { extendLifetime(file) }
             let output = try outputFile.withLock { file throws(SystemError) in
                 if start.capturesOutput { file = try InputFile([]) }
-                return file?.descriptor
+                return (spool?.descriptor ?? file?.descriptor)
             }
             func run(_ path: String, _ arguments: [String]) throws(SystemError) -> GuardedProgram {
                 try GuardedProgram(
@@ -63,6 +66,10 @@ final class RunningChild: SupervisedProcess {
             }
             return bytes
         }
+    }
+
+    func output(at offset: Int, atMost count: Int) throws -> [UInt8] {
+        try spool?.read(at: offset, atMost: count) ?? []
     }
 
     func send(_ signal: Signal, to receivers: SignalReceivers) {

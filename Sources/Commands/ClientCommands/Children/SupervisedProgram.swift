@@ -80,6 +80,12 @@ struct SupervisedProgram: Sendable {
         (settings.keepsDaemons, settings.sharesInput) = (true, true)
     }
 
+    /// For a program that runs once, and whose output may have any size.
+    init(listing command: [String]) {
+        self.init(holdingNothing: command)
+        settings.spoolsOutput = true
+    }
+
     func checkExists(in context: CommandContext) throws(CommandError) {
         guard context.launcher == nil, let name = command.first, ProgramPath.find(name, in: context.environment) == nil
         else { return }

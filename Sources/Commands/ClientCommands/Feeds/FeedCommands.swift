@@ -11,7 +11,7 @@ enum FeedCommands {
     static let group = CommandEntry(
         group: "feed", "process every change of some keys, and continue where the last run ended",
         [
-            FeedFollowCommand.entry,
+            FeedFollowCommand.entry, FeedVerifyCommand.entry,
             CommandEntry(
                 "list", [], "list the feeds, and how far behind they are", examples: [.init("feed list", "all feeds")]
             ) {

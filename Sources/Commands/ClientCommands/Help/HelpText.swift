@@ -54,6 +54,7 @@ struct HelpText {
             "error; after a failed write the message says whether it was applied. `cas`: the key was different. `check`: warnings"
         ),
         ("2", "invalid command line, nothing was changed. `check`: critical problems"),
+        ("3", "`mirror verify`, `feed verify`: keys differ"),
         ("75", "`lock --wait`: another process holds the lock"),
         ("128 + N", "ended by signal N"),
         ("others", "exit code of the program that the command ran"),

@@ -41,9 +41,16 @@ struct MirrorCommand: TwoClusterCommand {
                 .init("mirror status --to 10.1.0.1:2379", "needs only the second site")
             ) { _ throws(UsageError) in .status },
             entry(
+                "verify", "compare the second site with the first", [from],
+                """
+                It prints each key that is missing, extra or changed at the second site. The mirror and the clients may run meanwhile: each key is compared at the revision that the mirror has reached.
+                \(Verification.exitCodes)
+                """, .init("mirror verify --from 10.0.0.1:2379 --to 10.1.0.1:2379", "for monitoring")
+            ) { _ throws(UsageError) in .verify },
+            entry(
                 "takeover", "open the second site to clients", [from, isForced],
                 """
-                As after a restore, revisions are raised, so that old fencing tokens are lower than new ones, all leases end, and locks wait for former holders. It prints what may be lost.
+                As after a restore, revisions are raised, so that old fencing tokens are lower than new ones, the leases of clients end, and locks wait for former holders. It prints what may be lost.
                 It is refused while an address of the first site accepts connections. Make sure that the first site stays stopped: nothing else keeps its clients from writing there.
                 """, .init("mirror takeover --from 10.0.0.1:2379 --to 10.1.0.1:2379", "after the first site has failed")
             ) { line throws(UsageError) in .takeOver(isForced: try line.has(isForced)) },
@@ -61,15 +68,28 @@ struct MirrorCommand: TwoClusterCommand {
         CommandEntry(
             name, [], summary, details: details, flags: [to] + flags + DestinationCluster.flags, examples: [example]
         ) {
-            line throws(UsageError) in try MirrorCommand(try goal(line), line)
+            line throws(UsageError) in
+            let command = try MirrorCommand(try goal(line), line)
+            if case .verify = command.goal { return Checking(command: command) }
+            return command
         }
     }
 
     private enum Goal {
         case start(MirrorOptions)
         case status
+        case verify
         case takeOver(isForced: Bool)
         case drop
+    }
+
+    /// `mirror verify`, whose exit code is a result.
+    private struct Checking: TwoClusterCommand, CheckingCommand {
+        let command: MirrorCommand
+
+        var formats: [OutputFormat] { [.simple, .json] }
+
+        func run(in context: CommandContext) async throws -> ExitCode { try await command.run(in: context) }
     }
 
     private let goal: Goal
@@ -84,7 +104,7 @@ struct MirrorCommand: TwoClusterCommand {
         sourceEndpoints = try line.sourceEndpoints(Self.from)
         switch goal {
         // No default: a wrong address would look like a first site that has failed.
-        case .start, .takeOver(isForced: false):
+        case .start, .verify, .takeOver(isForced: false):
             if sourceEndpoints == nil { throw line.problem("missing --from: the client addresses of the first site") }
         case .status, .takeOver, .drop: break
         }
@@ -105,7 +125,7 @@ struct MirrorCommand: TwoClusterCommand {
         }
         let userOfSecondSite = second.options.user?.name ?? certificates[1]?.user
         (first.options.clusterRole, second.options.clusterRole) = ("the first site", "the second site")
-        try await second.withClient { [context = first] target in
+        return try await second.withClient { [context = first] target in
             let site = SecondSite(target)
             switch goal {
             case .start(var options):
@@ -114,8 +134,16 @@ struct MirrorCommand: TwoClusterCommand {
                 let observer = MirrorObserver(note: { context.note($0) }, showProgress: { context.showProgress($0) })
                 try await context.withClient(of: sourceEndpoints) { source in
                     try await context.interruption.cancelling { [options] in
-                        try await site.follow(source, options, observer)
+                        do { try await site.follow(source, options, observer) } catch let error as HoldfastError {
+                            if error.isWrongPassword { context.note(Self.newPassword) }
+                            throw error
+                        }
                     }
+                }
+            case .verify:
+                return try await context.withClient(of: sourceEndpoints) { source in
+                    var verification = MirrorVerification(of: try await CopyReader(of: target, from: source), context)
+                    return try await verification.run()
                 }
             case .status: try show(try await site.status(), context)
             case .takeOver(let isForced) where sourceEndpoints == nil:
@@ -129,9 +157,12 @@ struct MirrorCommand: TwoClusterCommand {
                 try await site.drop()
                 try context.write(Lines("The copy is deleted, and the second site serves clients."))
             }
+            return .done
         }
-        return .done
     }
+
+    private static let newPassword =
+        "A new password of this command's user is not copied, so the second site still accepts the old one. If it has changed, set it there too with `holdfast user passwd`."
 
     private static let otherCA =
         "this command has no certificate of the first site's CA for the second site. Unless that trusts the CA, a takeover locks out the clients with certificates: see `holdfast setup --site`"
@@ -164,8 +195,8 @@ struct MirrorCommand: TwoClusterCommand {
         let (lost, lag) = (done.knownLostRevisions, DurationText.go(.milliseconds(done.lagMilliseconds)))
         var lines = Lines(
             done.hasAlarm
-                ? "The second site has taken over at revision \(done.revision), but an alarm rejects requests: run `holdfast check`. All leases have ended."
-                : "The second site serves clients, from revision \(done.revision) on. All leases have ended.",
+                ? "The second site has taken over at revision \(done.revision), but an alarm rejects requests: run `holdfast check`. The leases of clients have ended."
+                : "The second site serves clients, from revision \(done.revision) on. The leases of clients have ended.",
             "Kept: every write up to revision \(done.keptThrough) of the first site, which includes all that are older than \(lag).",
             "Lost: every write after that revision. The first site was last seen \(lost) revisions ahead, and may have gone on."
         )

@@ -142,6 +142,7 @@ struct CommandStep: Sendable {
             try await $0.workOnQueue()
         },
         script(3, "feed follow --prefix --from-key") { try await $0.followFeed() },
+        script(2, "feed verify") { try await $0.verifyFeed() },
         script(3, "topic consume --batch --group --partitions --key-field --key-optional") {
             try await $0.consumeTopic()
         },

@@ -29,6 +29,7 @@ final class ScriptedPrograms: ProgramLauncher {
     private struct Process: ChildlessProcess {
         let code: Int32?
         let capturesOutput: Bool
+        let listing: [UInt8]
         let end = AsyncStream.makeStream(of: Never.self)
 
         func handles(_ signal: Signal) -> Bool { false }
@@ -38,6 +39,11 @@ final class ScriptedPrograms: ProgramLauncher {
         func dismiss() { end.continuation.finish() }
 
         func output() -> [UInt8] { capturesOutput ? ScriptedPrograms.output : [] }
+
+        /// The pieces end anywhere.
+        func output(at offset: Int, atMost count: Int) -> [UInt8] {
+            Array(listing.dropFirst(offset).prefix(min(count, 1 + offset % 97)))
+        }
 
         func exitCode() async -> Int32 {
             if let code { return code }
@@ -51,6 +57,8 @@ final class ScriptedPrograms: ProgramLauncher {
 
     let signals = SignalHandler()
     let runs = Guarded<[Run]>([])
+    /// What the program of `feed verify` prints.
+    let listing = Guarded<[UInt8]>([])
     /// Whether a fault has made a request of the command fail.
     let hasMetFault = Guarded(false)
     /// The moment of the last start or stop, until which the session must have lasted.
@@ -69,7 +77,8 @@ final class ScriptedPrograms: ProgramLauncher {
         let run = Run(start: start, code: exitCode(Run(start: start, code: nil, began: now)), began: now)
         runs.change { $0.append(run) }
         recordMoment()
-        return Process(code: run.code, capturesOutput: start.capturesOutput)
+        return Process(
+            code: run.code, capturesOutput: start.capturesOutput, listing: start.spoolsOutput ? listing.value : [])
     }
 
     func suspendThisProcess() {}

@@ -10,12 +10,12 @@ internal import Workloads
 
 /// A mirror is started, asked, dropped or continued, and takes over. Commands that must be rejected come in between.
 struct MirrorScenario {
-    private let sites: TwoSites
-    private var commands: CommandRunner
-    private let prefix: String
+    let sites: TwoSites
+    private(set) var commands: CommandRunner
+    let prefix: String
 
-    private var source: SpareSite { sites.source }
-    private var destination: SpareSite { sites.destination }
+    var source: SpareSite { sites.source }
+    var destination: SpareSite { sites.destination }
 
     init(_ sites: TwoSites) {
         (self.sites, commands, prefix) = (sites, sites.commands, sites.commands.pick(["", "k/"]))
@@ -23,7 +23,8 @@ struct MirrorScenario {
     }
 
     func play() async throws {
-        try await sites.changeKeys()
+        try await putOldKeyWithTTL()
+        try await changeKeys()
         let path = commands.pick(["mirror status", "mirror drop", "mirror takeover"])
         try await commands.expect(1, path, sites.destinationFlags + (path == "mirror takeover" ? ["--force"] : []))
         try await commands.expect(2, commands.pick(["mirror start", "mirror takeover"]), sites.destinationFlags)
@@ -37,14 +38,23 @@ struct MirrorScenario {
             try await catchUp()
             if destination.user != nil { try await commands.expect(1, "mirror drop", ["--to=\(destination.endpoint)"]) }
             try await tryRejectedCommands()
+            try await verifyBesideChanges(flags)
             try await catchUp()
             commands.require(!command.hasEnded, "a rejected command has ended the mirror")
             if commands.happens(oneIn: 3) { try await drop(ending: command) }
         }
         commands.require([1, CommandRunner.interrupted].contains(first.code), "a mirror has no end", first)
+        if first.code != 1 {
+            if commands.happens(oneIn: 2) { try await findPlantedDifferences(flags) }
+            if commands.happens(oneIn: 4) {
+                return try await takeOver(
+                    through: try await interruptBacklog(flags), of: source.history, knowsSource: true,
+                    hasUsers: hasUsers, role: nil)
+            }
+        }
         // A mirror that was dropped has no copy.
         let copied = first.code == 1 ? 0 : source.revision
-        try await sites.changeKeys()
+        try await changeKeys()
         if commands.happens(oneIn: 2) {
             try await source.connected { try await $0.compact(to: .init(source.revision)) }
             if copied > 0, let kept = try await interruptNewCopy(after: copied, flags), commands.happens(oneIn: 2) {
@@ -63,7 +73,7 @@ struct MirrorScenario {
             guard let event else { return }
             try await happen()
             if event.losesWrites {
-                for _ in 0..<2 { try await sites.changeKeys() }
+                for _ in 0..<2 { try await changeKeys() }
                 return try await commands.waitForEnd(of: command, "its first site has lost writes")
             }
             try await catchUp()
@@ -71,7 +81,10 @@ struct MirrorScenario {
         }
         let isLost = event?.losesWrites == true
         commands.require(second.code == (isLost ? 1 : CommandRunner.interrupted), "wrong end of a mirror", second)
-        if isLost { try await commands.expect(1, "mirror start", flags) }
+        if isLost {
+            try await commands.expect(1, "mirror start", flags)
+            try await verify(1, flags)
+        }
         try await takeOver(
             through: kept, of: history, knowsSource: event == nil || event == .restart, hasUsers: hasUsers, role: "late"
         )
@@ -113,8 +126,8 @@ struct MirrorScenario {
         return flags + ["--allow-no-auth"]
     }
 
-    private func catchUp() async throws {
-        try await sites.changeKeys()
+    func catchUp() async throws {
+        try await changeKeys()
         try await commands.waitUntilNil {
             let format = commands.pick(CommandOutput.Format.common)
             let status = try await commands.execute("mirror status", sites.destinationFlags, in: format)
@@ -161,7 +174,7 @@ struct MirrorScenario {
     )
         async throws
     {
-        try await sites.changeKeys()
+        try await changeKeys()
         let (isForced, asksSource) = commands.pick([(true, true), (true, true), (true, false), (false, true)])
         if !isForced { source.stop() }
         let flags = try (asksSource ? sites.flags() : sites.destinationFlags) + [isForced ? "--force" : "--timeout=1s"]
@@ -197,10 +210,18 @@ struct MirrorScenario {
             let roles = try await destination.connected { try await $0.users.roles() }
             commands.require(roles.contains(role), "the second site lacks a role that is older than its keys", result)
         }
-        let copied = history?.keys.list(.all, at: kept).filter { $0.lease == .none && $0.key.starts(with: prefix.utf8) }
+        let copied = history?.keys.list(.all, at: kept).filter {
+            ($0.lease == .none || history?.isOfKey($0.lease, at: kept) == true) && $0.key.starts(with: prefix.utf8)
+        }
         commands.require(
             destination.history?.keys.list(.all, at: destination.revision) == copied,
             "the second site must have the keys of revision \(kept)", result)
+        if let history, let successor = destination.history {
+            // Only a mirror that has caught up knows the time of its revision.
+            let gainMax = role == nil ? Int.max : 3_000_000_000
+            let finding = history.difference(ofTimesLeft: successor, from: kept, gainMax: gainMax)
+            commands.require(finding == nil, "the takeover \(finding ?? "")")
+        }
         try await commands.expect(1, commands.pick(["mirror status", "mirror drop"]), sites.destinationFlags)
         if isForced { try await commands.expect(1, "mirror start", sites.flags()) }
         commands.require(try await destination.serves(), "the second site must serve after the takeover")
