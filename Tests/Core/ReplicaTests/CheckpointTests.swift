@@ -172,4 +172,20 @@ import Testing
                 alarms($0, at: leader) == [Alarm(member: followers[0].rawValue, kind: .corrupt)]
             })
     }
+
+    @Test func `a checkpoint does not bring an erased key back into the log`() {
+        var (state, check) = (CoordinationState(), CorruptionCheck())
+        func add(_ command: Command) {
+            _ = state.apply(index: state.appliedIndex + 1, term: 1, stamp: 0, payload: command.encode()[...])
+        }
+        let (secret, other) = (Array("secret".utf8), Array("unrelated".utf8))
+        add(.raiseFeatureLevel(Feature.erasure.level))
+        for key in [secret, other] { add(.put(PutOperation(key: key, value: []))) }
+        check.looked(to: secret, at: state.appliedIndex)
+        add(.deleteRange(DeleteRangeOperation(KeyRange(key: secret))))
+        add(.put(PutOperation(key: other, value: [])))
+        #expect(check.firstKey(in: state) == secret)
+        add(.policy(.erase(ErasureCommand(through: state.revision))))
+        #expect(state.lastErasure != nil && check.firstKey(in: state) == other)
+    }
 }

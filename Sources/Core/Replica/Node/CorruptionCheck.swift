@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Coordination
+internal import MVCC
 internal import Raft
 
 /// The progress of comparing members' states: this member's own scan and, on a leader, the other members' results.
@@ -16,8 +17,8 @@ struct CorruptionCheck: Sendable {
     /// Each member's last report while `requested` is set. A follower with a faster disk applies the checkpoint first.
     private var earlyReports: [MemberID: (index: LogIndex, hash: UInt64)] = [:]
     private(set) var round: UInt64 = 0
-    /// The key at which the next scan of the state in memory starts.
-    private(set) var key: [UInt8] = []
+    /// The key at which the next scan of the state in memory starts, and the index of the state that had it.
+    private var next: (key: [UInt8], index: UInt64) = ([], 0)
     private(set) var lastIndex: LogIndex = .zero
     private(set) var lastTick: UInt64 = 0
     private(set) var lastThoroughTick: UInt64 = 0
@@ -56,7 +57,18 @@ struct CorruptionCheck: Sendable {
         }
     }
 
-    mutating func looked(to next: [UInt8]) { key = next }
+    mutating func looked(to key: [UInt8], at index: UInt64) { next = (key, index) }
+
+    /// The first key of the next scan. It goes into the log, so after an erasure it must be one that still exists.
+    func firstKey(in state: CoordinationState) -> [UInt8] {
+        guard !next.key.isEmpty, state.lastErasure?.index ?? 0 > next.index else { return next.key }
+        var first: [UInt8] = []
+        state.view.scan(.from(next.key)) { key, _ in
+            first = Array(key)
+            return false
+        }
+        return first
+    }
 
     mutating func finish() {
         collecting = nil

@@ -21,7 +21,7 @@ extension ReplicaNode {
         guard isThorough || entries >= options.checkpointEntries else { return }
         var checkpoint = Checkpoint(round: checkpoints.round)
         if isThorough {
-            checkpoint.key = checkpoints.key
+            checkpoint.key = checkpoints.firstKey(in: state)
             checkpoint.bytes = options.checkpointBytes
         }
         guard let sequence = proposeOwn(.checkpoint(checkpoint), &effects) else { return }
@@ -48,7 +48,7 @@ extension ReplicaNode {
         checkpoints.scrub = nil
         let report = CheckpointReport(index: LogIndex(scrub.index), hash: hash)
         if raft.facts.isLeader {
-            checkpoints.looked(to: next)
+            checkpoints.looked(to: next, at: scrub.index)
             take(report, from: id)
         } else if let leader = reachableLeader {
             effects.send.append(PeerEnvelope(to: leader, message: .checkpointReport(report)))
