@@ -37,6 +37,11 @@ extension ArchiveFolder {
         }
     }
 
+    /// The name of each log file with entries, and the index of its first one.
+    public func logBeginnings() -> [(name: String, index: UInt64)] {
+        ((try? logs()) ?? []).filter { !$0.isIdle }.map { ($0.name, $0.first) }
+    }
+
     /// Whether a closed file is missing between this index and the last file.
     public func lacksClosedLog(after index: UInt64) -> Bool {
         var end = index

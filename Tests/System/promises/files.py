@@ -124,6 +124,11 @@ def test_other_copies(lab: Lab) -> None:
     expect("the backup log has the entries of the deleted files", markers_in(Path("backups")), ["marker-of-value"])
     wait_until("check names the former files", lambda: "before-import may have erased data" in notes(sh))
     expect("check names the backup and its end", bool(re.search(r"\.backup and their log .* after 20\d\d-", notes(sh))))
+    for backup in Path("backups").rglob("*.backup"):
+        backup.unlink()
+    # The member then makes a new backup, and may delete the log with it.
+    wait_until("check names the log, or it is gone",
+               lambda: "the log beside its backups" in notes(sh) or not markers_in(Path("backups")))
     expect("check names the mirror", "the mirror may have erased data" in notes(sh, f"--mirror {second.endpoint}"))
 
     def is_mirror_rewritten() -> bool:

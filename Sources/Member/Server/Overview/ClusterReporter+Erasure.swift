@@ -21,12 +21,15 @@ extension ClusterReporter {
         report.notes += formerFolders.map {
             "\(member.process.folder)/\($0) may have erased data. Delete it when you no longer need it."
         }
-        guard let backups = member.backups, let (path, expiry) = backups.lastBackup(before: erasure.index) else {
-            return
+        if let (path, expiry) = member.backups?.lastBackup(before: erasure.index) {
+            report.notes.append(
+                "its backups up to \(path) and their log have erased data. It deletes the last of them after \(Self.text(of: expiry))."
+            )
+        } else if let path = member.backups?.lastLog(before: erasure.index) {
+            report.notes.append(
+                "the log beside its backups has erased data, in the files up to \(path). It deletes them after its next backup."
+            )
         }
-        report.notes.append(
-            "its backups up to \(path) and their log have erased data. It deletes the last of them after \(Self.text(of: expiry))."
-        )
     }
 
     /// Nil if nothing was erased.

@@ -62,6 +62,9 @@ final class ScheduledBackups {
     private(set) var metrics = BackupMetrics()
     /// The backups in the folder when it was last listed, oldest first.
     private var stored: [ArchiveFolder.Backup] = []
+    /// The same for the log files, from the first erasure on.
+    private var storedLogs: [(name: String, index: UInt64)] = []
+    private var isListing = false
 
     /// The entries that are collected, up to `chunk.lastIndex`; nil during a gap.
     private var chunk: LogChunk?
@@ -162,6 +165,7 @@ final class ScheduledBackups {
         if let openSeconds, openSeconds >= settings.logSeconds ?? 0 { closeLog() }
         uploads.secondPassed()
         defer { if Self.unixSeconds.isMultiple(of: 5) { checkLastBackupExists() } }
+        listAfterErasure()
         if let delay = command?.delay(of: uploads.runningSeconds) { metrics.commandFailure = delay }
         storePending()
         saveIfDue()
@@ -353,6 +357,21 @@ final class ScheduledBackups {
     func lastBackup(before index: UInt64) -> (path: String, expiry: Int64)? {
         stored.last { $0.index < index }.map {
             ("\(folder.path)/\($0.name)", schedule.expiry(ofBackupAt: $0.unixSeconds, keeping: settings.keep))
+        }
+    }
+
+    /// The newest log file with entries from before this one. An operator who deletes backups may leave it.
+    func lastLog(before index: UInt64) -> String? {
+        storedLogs.last { $0.index < index }.map { "\(folder.path)/\($0.name)" }
+    }
+
+    private func listAfterErasure() {
+        guard member.host.node.state.lastErasure != nil, !isListing, Self.unixSeconds.isMultiple(of: 5) else { return }
+        isListing = true
+        submit(to: backupThread) { [folder] in
+            (try? folder.backups(), folder.logBeginnings())
+        } then: { [unowned self] (backups: [ArchiveFolder.Backup]?, logs: [(name: String, index: UInt64)]) in
+            (isListing, stored, storedLogs) = (false, backups ?? stored, logs)
         }
     }
 
