@@ -172,13 +172,16 @@ def test_planted_difference_in_the_index_of_the_manual(lab: Lab) -> None:
     lab.start("feed", lab.holdfast, "feed", "follow", "search", "documents/", "--prefix", *options,
               sys.executable, "index.py", "index.db")
     wait_until("the feed has a position", lambda: member.get("holdfast/feeds/search") is not None)
-    member.put("documents/0001", "changed meanwhile")
+    member.put("documents/0001", b"changed meanwhile, and not UTF-8: \xe9")
     expect("the index is right", verify(*listing), (0, []))
     expect("a program that fails is no difference", verify("sh", "-c", "exit 3"), (1, []))
     with contextlib.closing(sqlite3.connect("index.db", timeout=600)) as index, index:
-        index.execute("update documents set text = 'wrong' where key = ?", [b"documents/0007"])
+        index.execute("update documents set revision = revision - 1 where key = ?", [b"documents/0007"])
         index.execute("delete from documents where key = ?", [b"documents/0012"])
-        index.execute("insert into documents values (?, '')", [b"documents/ghost"])
+        index.execute("insert into documents values (?, 1, '')", [b"documents/ghost"])
+    emptied = f'{{"key": "{encode("documents/0003")}", "value": "", "mod_revision": %d}}'
+    revision = int(member.call("kv/range", key=encode("documents/0003"))["kvs"][0]["mod_revision"])
+    expect("a value that is listed counts", "changed documents/0003" in verify("echo", emptied % revision)[1])
     expect("planted differences are found", verify(*listing),
            (3, ["changed documents/0007", "missing documents/0012", "extra documents/ghost"]))
 

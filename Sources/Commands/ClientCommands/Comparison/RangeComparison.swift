@@ -8,6 +8,8 @@ package struct RangeEntry: Hashable, Sendable {
     package var modified: Int64
     /// 0 if the key has no lease.
     package var lease: Int64
+    /// False if the source lists only the revision of the key.
+    var hasValue = true
 
     package init(key: [UInt8], value: [UInt8], modified: Int64 = 0, lease: Int64 = 0) {
         (self.key, self.value, self.modified, self.lease) = (key, value, modified, lease)

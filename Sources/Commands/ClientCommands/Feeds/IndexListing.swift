@@ -18,7 +18,7 @@ struct IndexListing: RangeSource {
     /// A line with a revision may leave out the value.
     static func agrees(_ expected: RangeEntry, _ listed: RangeEntry) -> Bool {
         guard listed.modified != 0 else { return listed.value == expected.value }
-        return listed.modified == expected.modified && (listed.value.isEmpty || listed.value == expected.value)
+        return listed.modified == expected.modified && (!listed.hasValue || listed.value == expected.value)
     }
 
     mutating func nextPage() throws -> [RangeEntry]? {
@@ -44,12 +44,13 @@ struct IndexListing: RangeSource {
     private static func entry(in line: UnsafeRawBufferPointer) throws(JSONError) -> RangeEntry? {
         var reader = JSONReader(line)
         var entry = RangeEntry(key: [], value: [])
+        entry.hasValue = false
         try reader.beginObject()
         while let name = try reader.nextName() {
             switch name {
             case "key", "value":
                 guard let bytes = Base64.standard.decode(try reader.readStringBytes()) else { return nil }
-                if name == "key" { entry.key = bytes } else { entry.value = bytes }
+                if name == "key" { entry.key = bytes } else { (entry.value, entry.hasValue) = (bytes, true) }
             case "mod_revision":
                 guard let number = try reader.readInteger()?.int64, number > 0 else { return nil }
                 entry.modified = number
