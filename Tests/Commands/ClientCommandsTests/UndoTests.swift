@@ -74,6 +74,26 @@ private func entry(_ key: String, _ value: String = "") -> RangeEntry {
         }
     }
 
+    @Test func `an export may be saved as editors do`() throws {
+        let (entries, newline) = ([entry("a", "1")], UInt8(ascii: "\n"))
+        let windows = Array(file(entries).split(separator: newline).joined(separator: [0x0D, newline]))
+        for bytes in [[0xEF, 0xBB, 0xBF] + windows, windows + [0x0D], windows + Array("\r\n \t".utf8)] {
+            #expect(try parse(bytes) == entries)
+        }
+    }
+
+    @Test func `a plan has both sides of each write`() throws {
+        let old = ["b", "c"].map { RangeEntry(key: Array($0.utf8), value: [0xFF], modified: 5) }
+        let new = [entry("a", ""), entry("b", "1")]
+        let planned: [RangeDifference] = [.missing(new[0]), .changed(expected: new[1], actual: old[0]), .extra(old[1])]
+        let bytes =
+            ExportFormat.firstLine(of: .plan, prefix: [], revision: 7) + planned.flatMap(ExportFormat.line(planning:))
+            + ExportFormat.lastLine(keys: 3)
+        var actual = ExportParser(side: .actual)
+        #expect(try parse(bytes) == new)
+        #expect(try actual.add(bytes) == old && actual.seen == 7)
+    }
+
     @Test func `an export with foreign, repeated or lost keys is rejected`() {
         let lost = ExportFormat.firstLine(prefix: [], revision: 7) + ExportFormat.lastLine(keys: 1)
         let files = [

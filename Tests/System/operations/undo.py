@@ -80,6 +80,27 @@ def test_many_keys_from_encrypted_backup(lab: Lab) -> None:
     put_back(lab, 300_000, is_from_backup=True)
 
 
+def test_history_is_compacted_during_the_run(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast = [lab.holdfast, "--endpoints", member.endpoint]
+    former = fill(member, 10_000)
+    delete(member)
+    run(*holdfast, "quota", "set", "prefix", "orders/", "--writes", 1)
+    undo: list[Word] = [*holdfast, "undo", "orders/", "--to-revision", former, "--yes"]
+    first = lab.start("undo", "env", "TMPDIR=.", *undo)
+    wait_until("the first keys are back", lambda: member.get(key(1)))
+    first.kill()
+    first.wait()
+    run(*holdfast, "compaction", member.put("other"))
+    run(*holdfast, "quota", "set", "prefix", "orders/", "--writes", 1_000_000)
+    [plan] = Path().glob("holdfast-plan-*")
+    expect("the run has named its plan", plan.name in first.output())
+    second = summary(*holdfast, "import", plan, "--yes")
+    expect("the plan has all keys", second["already"] + second.get("put", 0), 10_000)
+    expect("the last key is back, and the plan is gone",
+           (member.get(key(9999)), plan.exists()), ("order 9999", False))
+
+
 def test_time_after_a_restart(lab: Lab) -> None:
     member = lab.member().start()
     holdfast = [lab.holdfast, "--endpoints", member.endpoint]
@@ -109,7 +130,7 @@ def test_import_within_limits(lab: Lab) -> None:
     target = lab.member("--max-request-bytes", 50_000).start()
     holdfast = [lab.holdfast, "--endpoints", target.endpoint]
     run(*holdfast, "quota", "set", "prefix", "orders/", "--writes", 3)
-    done = attempt(*holdfast, "import", "orders.jsonl", "--yes")
+    done = attempt("env", "TMPDIR=.", *holdfast, "import", "orders.jsonl", "--yes")
     expect(f"the large key is named: {done.stdout}{done.stderr}",
            (done.returncode, f"too-large {key(2)}" in done.stdout), (1, True))
     stored = target.keys()

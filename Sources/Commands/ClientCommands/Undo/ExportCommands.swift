@@ -79,7 +79,7 @@ struct ImportCommand: CheckingCommand {
     static let entry = CommandEntry(
         "import", ["FILE"], "show how a prefix differs from a file of `export`, and write the file's keys",
         details: """
-            The file names the prefix. It is checked to its end first, so an incomplete file changes nothing. Only --yes writes.
+            The file names the prefix. It is checked to its end first, so an incomplete file changes nothing. Only --yes writes. FILE can also be the plan of an interrupted run.
             \(Reconciliation.details)
             """,
         flags: Reconciliation.flags,
@@ -106,44 +106,11 @@ struct ImportCommand: CheckingCommand {
         guard let scope = whole.parser.scope else { return .failed }
         let keys = ExportedKeys(file, advice: "The file was changed during the import. Run it again.")
         return try await context.withClient { client in
-            try await reconciliation.run(scope, from: .init(keys: keys, name: path.printable), client, in: context)
-        }
-    }
-}
-
-/// The keys in a file of `export`.
-private struct ExportedKeys: RangeSource {
-    /// Both passes read the same file, even if another export replaces it.
-    final class OpenFile {
-        let file: File
-
-        init(_ path: String) throws {
-            file = try File.openFollowingLinks(path)
-            guard (try? file.read(1, at: 0)) != nil else {
-                throw CommandError(
-                    "\(path.printable) is not a regular file. If it is a pipe, write its data to a file first.")
+            if let seen = whole.parser.seen {
+                return try await reconciliation.resume(file, seen: Revision(seen), client, in: context)
             }
-        }
-    }
-
-    private(set) var parser = ExportParser()
-    private let opened: OpenFile
-    private let advice: String
-    /// Nil after the end.
-    private var offset: Int? = 0
-
-    init(_ opened: OpenFile, advice: String) { (self.opened, self.advice) = (opened, advice) }
-
-    mutating func nextPage() throws -> [RangeEntry]? {
-        guard let start = offset else { return nil }
-        let bytes = try opened.file.read(1 << 20, at: start)
-        offset = bytes.isEmpty ? nil : start + bytes.count
-        do throws(ExportParser.ParseError) {
-            guard bytes.isEmpty else { return try parser.add(bytes) }
-            try parser.finish()
-            return nil
-        } catch {
-            throw CommandError("\(opened.file.path.printable), line \(error.line): \(error.text). \(advice)")
+            return try await reconciliation.run(
+                scope, from: .init(keys: keys, name: path.printable), client, in: context)
         }
     }
 }

@@ -4,6 +4,7 @@
 
 internal import Bytes
 internal import JSON
+internal import LinuxSystem
 
 /// The file of `export`: one JSON object in each line, with the keys in ascending order.
 ///
@@ -13,11 +14,29 @@ internal import JSON
 ///     {"keys":2}
 ///
 /// Bytes that are not UTF-8 are in a member whose name ends with `_base64`. The last line shows that the file is complete.
+///
+/// A *plan* has only the keys that a run is going to write, with what it has seen of each. A key without `value` is to be deleted, and one
+/// without `old` was missing.
+///
+///     {"holdfast_plan":1,"prefix":"config/","revision":57}
+///     {"key":"config/region","value":"eu","old":"us","modified":55}
+///     {"keys":1}
 enum ExportFormat {
     fileprivate static let version: Int64 = 1
 
-    static func firstLine(prefix: [UInt8], revision: Int64) -> [UInt8] {
-        line([("holdfast_export", .number(version)), member("prefix", prefix), ("revision", .number(revision))])
+    enum Kind: String, CaseIterable {
+        case export = "holdfast_export"
+        case plan = "holdfast_plan"
+    }
+
+    static func firstLine(of kind: Kind = .export, prefix: [UInt8], revision: Int64) -> [UInt8] {
+        line([(kind.rawValue, .number(version)), member("prefix", prefix), ("revision", .number(revision))])
+    }
+
+    static func line(planning difference: RangeDifference) -> [UInt8] {
+        let value = difference.expected.map { [member("value", $0.value)] } ?? []
+        let old = difference.actual.map { [member("old", $0.value), ("modified", .number($0.modified))] } ?? []
+        return line([member("key", difference.key)] + value + old)
     }
 
     static func line(_ entry: RangeEntry) -> [UInt8] { line([member("key", entry.key), member("value", entry.value)]) }
@@ -43,6 +62,10 @@ struct ExportParser {
     /// A byte of the largest request takes at most six in JSON.
     private static let lineBytesMax = 6 * Console.requestBytesMax
 
+    /// Which side of a plan it returns. An export has only the expected one.
+    private let side: RangeComparison.Side
+    /// The revision that a plan has seen; nil for an export.
+    private(set) var seen: Int64?
     /// Nil before the first line is complete.
     private(set) var scope: PrefixScope?
     private(set) var keys = 0
@@ -51,6 +74,8 @@ struct ExportParser {
     private var lineNumber = 1
     /// The beginning of the next line.
     private var rest: [UInt8] = []
+
+    init(side: RangeComparison.Side = .expected) { self.side = side }
 
     /// Returns the keys of the lines that are complete now.
     mutating func add(_ bytes: [UInt8]) throws(ParseError) -> [RangeEntry] {
@@ -69,7 +94,7 @@ struct ExportParser {
         #if Mutations
             if !hasEnded, scope != nil, hasMutation(.importAcceptsTruncatedFile) { return }
         #endif
-        if hasEnded || rest.last == UInt8(ascii: "}") { _ = try read(rest) }
+        if hasEnded || rest.last(where: { $0 > 0x20 }) == UInt8(ascii: "}") { _ = try read(rest) }
         guard hasEnded else {
             throw error("the file is incomplete: its last line, with the number of keys, is missing")
         }
@@ -78,14 +103,16 @@ struct ExportParser {
     private func error(_ text: String) -> ParseError { ParseError(line: lineNumber, text: text) }
 
     private mutating func read(_ line: [UInt8]) throws(ParseError) -> RangeEntry? {
-        guard !line.allSatisfy({ $0 == UInt8(ascii: "\r") }) else { return nil }
+        let line = lineNumber == 1 ? FileText.unmarked(line[...]) : line[...]
+        guard line.contains(where: { $0 > 0x20 }) else { return nil }
         guard !hasEnded else { throw error("it follows the last line, which has the number of keys") }
         let members = line.withUnsafeBytes { try? Members($0) }
         guard let scope else {
-            guard let members, members.numbers["holdfast_export"] == UInt64(ExportFormat.version),
-                let scope = members.bytes["prefix"].flatMap({ PrefixScope($0) })
-            else { throw error("this is not a file of `holdfast export`, or it is from a later release") }
-            self.scope = scope
+            let kind = ExportFormat.Kind.allCases.first { members?.numbers[$0.rawValue] == ExportFormat.version }
+            guard let members, let kind, let scope = members.bytes["prefix"].flatMap({ PrefixScope($0) }) else {
+                throw error("this is not a file of `holdfast export` in UTF-8, or it is from a later release")
+            }
+            (self.scope, seen) = (scope, kind == .plan ? members.numbers["revision"] ?? 0 : nil)
             return nil
         }
         if let members, members.count == 1, let count = members.numbers["keys"] {
@@ -93,7 +120,7 @@ struct ExportParser {
             hasEnded = true
             return nil
         }
-        guard let members, members.count == 2, let key = members.bytes["key"], let value = members.bytes["value"] else {
+        guard let members, let key = members.bytes["key"], seen == nil ? members.isOfExport : members.isOfPlan else {
             throw error("it is not a JSON object with a key and a value")
         }
         guard scope.contains(key) else { throw error("its key does not belong to the prefix of the file") }
@@ -101,7 +128,8 @@ struct ExportParser {
             throw error("its key is not greater than the one before it")
         }
         (lastKey, keys) = (key, keys + 1)
-        return RangeEntry(key: key, value: value)
+        guard side == .actual else { return members.bytes["value"].map { RangeEntry(key: key, value: $0) } }
+        return members.bytes["old"].map { RangeEntry(key: key, value: $0, modified: members.numbers["modified"] ?? 0) }
     }
 }
 
@@ -110,8 +138,14 @@ private struct Members {
     private struct Invalid: Error {}
 
     var bytes: [String: [UInt8]] = [:]
-    var numbers: [String: UInt64] = [:]
+    var numbers: [String: Int64] = [:]
     var count = 0
+
+    var isOfExport: Bool { count == 2 && bytes["value"] != nil }
+
+    var isOfPlan: Bool {
+        bytes["old"] == nil ? isOfExport : numbers["modified"] ?? 0 > 0 && count == (bytes["value"] == nil ? 3 : 4)
+    }
 
     init(_ line: UnsafeRawBufferPointer) throws {
         var reader = JSONReader(line)
@@ -120,8 +154,8 @@ private struct Members {
             count += 1
             guard count <= 8 else { throw Invalid() }
             if try reader.peek() != .string {
-                guard let number = try reader.readInteger(), !number.isNegative else { throw Invalid() }
-                numbers[name] = number.magnitude
+                guard let number = try reader.readInteger()?.int64, number >= 0 else { throw Invalid() }
+                numbers[name] = number
             } else if name.hasSuffix("_base64") {
                 guard let decoded = Base64.standard.decode(try reader.readStringBytes()) else { throw Invalid() }
                 bytes[String(name.dropLast("_base64".count))] = decoded

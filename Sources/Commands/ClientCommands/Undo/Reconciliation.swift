@@ -2,12 +2,15 @@
     internal import Mutations
 #endif
 
+internal import Bytes
 internal import Holdfast
+internal import LinuxSystem
 
 /// What `undo` and `import` share: shows how the keys of a prefix differ from those of a source, and with `--yes` writes the source's.
 ///
 /// The cluster's side is read at one revision, the *seen* one, and each write requires that its key has not changed since. So runs with the same
-/// seen revision have the same plan: a preview, the run that writes, and the one that continues it.
+/// seen revision have the same plan: a preview, the run that writes, and the one that continues it. A run reads all of both sides into a
+/// ``PlanFile`` before its first write.
 struct Reconciliation: Sendable {
     private static let writes = Flag("yes", "write the keys; without it the command only shows the differences")
     private static let deletesExtra = Flag("delete-extra", "also delete the extra keys")
@@ -18,7 +21,8 @@ struct Reconciliation: Sendable {
     static let flags: [any FlagDescription] = [writes, seen, deletesExtra]
     static let details = """
         Each key that differs gets a line: missing, changed, extra, or leased. A key with a lease is never written or deleted. A terminal shows 20 keys of each kind, and a pipe gets all.
-        The preview prints the flags that write exactly what it has shown. They also continue an interrupted run. A key that was written in the meantime stays, and is printed as newer.
+        The preview prints the flags that write exactly what it has shown. A key that was written in the meantime stays, and is printed as newer.
+        The planned writes are kept in a file in TMPDIR or /var/tmp until all are made. `holdfast import` of that file continues an interrupted run.
         Keys below holdfast/ are left out, unless the prefix begins with that.
         """
 
@@ -50,29 +54,80 @@ struct Reconciliation: Sendable {
             throw CommandError("revision \(revision) is later than revision \(seen), with which it is compared")
         }
         let flags = (source.flags.map { "\($0), and " } ?? "") + "--seen-revision \(seen)"
-        let continuation = "repeat the command with \(flags)"
-        if writes, self.seen == nil { context.note("If this run is interrupted, \(continuation)") }
         var report = ReconciliationReport(context, writes: writes, deletesExtra: deletesExtra)
+        let job = "\(client.configuration.endpoints) \(source.name)"
+        let plan = PlanFile(for: job, scope, seen: seen, environment: context.environment)
+        let planned: ExportedKeys.OpenFile?
+        do {
+            let actual = ClusterRange(scope.ranges, at: seen, of: client)
+            try await RangeComparison().run(expected: source.keys, actual: actual) { differences, counts in
+                let kinds = differences.map { ($0, Self.kind(of: $0)) }
+                report.compared = counts
+                try report.add(kinds.filter { !writes || !isPlanned($1) })
+                if writes { try plan.add(kinds.filter { isPlanned($1) }.map(\.0)) }
+            }
+            planned = try plan.finish()
+        } catch {
+            plan.delete()
+            context.showProgress("")
+            guard let error = error as? HoldfastError, error.code == .compacted else { throw error }
+            let advice =
+                source.revision == nil
+                ? "The history no longer has revision \(seen). Begin again with a new preview."
+                : "The history no longer has \(source.name). Add --from with a backup, or a backup directory."
+            throw CommandError(
+                "\(advice) If a run was interrupted, import its plan.\nNothing was changed.", cause: error)
+        }
+        if let planned { try await write(planned, client, &report, in: context) }
+        if writes, !report.hasFailures { plan.deleteAll() }
+        try report.finish(comparing: seen, with: source.name, flags: "\(flags) --yes")
+        return report.hasFailures ? .failed : .done
+    }
+
+    /// Shows the plan of an earlier run, or makes its writes and deletes it.
+    func resume(_ plan: ExportedKeys.OpenFile, seen: Revision, _ client: HoldfastClient, in context: CommandContext)
+        async throws -> ExitCode
+    {
+        guard self.seen == nil, !deletesExtra else {
+            throw CommandError("a plan has its own seen revision and deletions: give only --yes. Nothing was changed.")
+        }
+        var report = ReconciliationReport(context, writes: writes, deletesExtra: true)
+        if writes {
+            try await write(plan, client, &report, in: context)
+            if !report.hasFailures { PlanFile.delete(at: plan.file.path) }
+        } else {
+            try await read(plan) { try report.add($0.map { ($0, Self.kind(of: $0)) }) }
+        }
+        try report.finish(comparing: seen, with: "the plan", flags: "--yes")
+        return report.hasFailures ? .failed : .done
+    }
+
+    private func read(_ plan: ExportedKeys.OpenFile, _ body: ([RangeDifference]) async throws -> Void) async throws {
+        let sides = [RangeComparison.Side.expected, .actual].map {
+            ExportedKeys(plan, side: $0, advice: "The plan was changed during the run.")
+        }
+        try await RangeComparison().run(expected: sides[0], actual: sides[1]) { found, _ in try await body(found) }
+    }
+
+    private func write(
+        _ plan: ExportedKeys.OpenFile, _ client: HoldfastClient, _ report: inout ReconciliationReport,
+        in context: CommandContext
+    ) async throws {
+        let continuation = "holdfast import \(plan.file.path.printable) --yes"
+        context.showProgress("")
+        context.note("If this run is interrupted, continue it with: \(continuation)")
         do {
             try await HoldfastClient.$waitsForRate.withValue(true) {
-                try await compare(source.keys, ClusterRange(scope.ranges, at: seen, of: client), client, &report)
+                try await read(plan) { planned in
+                    try await ConditionalWriter(client: client).write(planned) { differences, result in
+                        try report.add(differences.map { ($0, ReconciliationReport.Kind(result, of: $0)) })
+                    }
+                }
             }
         } catch let error as HoldfastError {
             context.showProgress("")
-            let advice =
-                error.code != .compacted
-                ? "To continue, \(continuation)."
-                : source.revision == nil
-                    ? "The history no longer has revision \(seen). Begin again with a new preview."
-                    : "The history no longer has \(source.name). Add --from with a backup, or a backup directory."
-            guard report.written == 0, error.outcome == .notApplied || !writes else {
-                throw CommandError(error, after: "\(report.written) keys were written", advice)
-            }
-            guard error.code == .compacted else { throw error }
-            throw CommandError("\(advice)\nNothing was changed.", cause: error)
+            throw CommandError(error, after: "\(report.written) keys were written", "To continue, run: \(continuation)")
         }
-        try report.finish(comparing: seen, with: source.name, flags: flags)
-        return report.hasFailures ? .failed : .done
     }
 
     private func seenRevision(of scope: PrefixScope, _ client: HoldfastClient) async throws -> Revision {
@@ -81,25 +136,6 @@ struct Reconciliation: Sendable {
             if seen != nil, seen != current, hasMutation(.undoIgnoresSeenRevision) { return current }
         #endif
         return seen ?? current
-    }
-
-    private func compare(
-        _ expected: any RangeSource, _ actual: any RangeSource, _ client: HoldfastClient,
-        _ report: inout ReconciliationReport
-    ) async throws {
-        try await RangeComparison().run(expected: expected, actual: actual) { differences, counts in
-            var planned: [RangeDifference] = []
-            var shown: [(RangeDifference, ReconciliationReport.Kind)] = []
-            for difference in differences {
-                let kind = Self.kind(of: difference)
-                if writes, isPlanned(kind) { planned.append(difference) } else { shown.append((difference, kind)) }
-            }
-            report.compared = counts
-            try report.add(shown)
-            try await ConditionalWriter(client: client).write(planned) { differences, result in
-                try report.add(differences.map { ($0, ReconciliationReport.Kind(result, of: $0)) })
-            }
-        }
     }
 
     private func isPlanned(_ kind: ReconciliationReport.Kind) -> Bool {

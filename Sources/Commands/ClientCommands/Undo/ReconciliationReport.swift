@@ -70,7 +70,7 @@ struct ReconciliationReport {
         Escapes.quoted(Array(value.prefix(valueBytesShown))) + (value.count > valueBytesShown ? "…" : "")
     }
 
-    /// - Parameter flags: those with which a later run has the same plan.
+    /// - Parameter flags: those with which a later run makes the writes that this one has shown.
     func finish(comparing seen: Revision, with source: String, flags: String) throws(OutputClosed) {
         context.showProgress("")
         let kinds: [Kind] =
@@ -101,7 +101,7 @@ struct ReconciliationReport {
             (self[.leased] > 0, "Keys with a lease stay as they are."),
             (self[.newer] > 0, "Newer keys were written after the seen revision, and stay. A new preview shows them."),
             (hasFailures, "Keys that are too large were not written: raise --max-request-bytes of the members."),
-            (!writes && planned > 0, "Nothing was changed. To write this, repeat the command with \(flags) --yes"),
+            (!writes && planned > 0, "Nothing was changed. To write this, repeat the command with \(flags)"),
         ]
         return notes.filter(\.isDue).map(\.text)
     }

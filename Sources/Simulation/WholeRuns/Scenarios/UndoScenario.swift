@@ -65,12 +65,24 @@ struct UndoScenario {
         let plan = try await preview(path, line, of: former, keepsLeases: source != .export)
         try await beside(writes: 3)
         line += ["--yes", "--seen-revision=\(seen)"]
-        try await commands.running(path, line) { _ in try await beside(writes: commands.run.choose(below: 8)) }
+        let first = try await commands.running(path, line) { _ in
+            try await beside(writes: commands.run.choose(below: 8))
+        }
+        let saved = first.errors.split(whereSeparator: \.isWhitespace).first { $0.contains("holdfast-plan-") }
+            .map(String.init)
+        if let saved, Self.exists(saved), commands.happens(oneIn: 2) {
+            // The writes of a large undo cause that.
+            try await site.connected { try await $0.compact(to: Holdfast.Revision(site.revision)) }
+            (path, line) = ("import", try [saved, "--yes"] + site.configuration().flags())
+        }
         async let writer: Void = beside(writes: 4)
         let result = try await commands.expect(0, path, line)
         try await writer
         checkWrites(after: seen, plan, result)
+        commands.require(saved.map(Self.exists) != true, "a complete run must delete the plan", result)
     }
+
+    private static func exists(_ path: String) -> Bool { (try? File.contents(of: path, bytesMax: .max)) != nil }
 
     private func drawKey() -> Key {
         guard commands.happens(oneIn: 6) else { return "k/\(commands.run.choose(below: 40))" }
