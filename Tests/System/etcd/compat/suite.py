@@ -10,6 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import etcd3gw
 import go_clients
 import membership
 import serving
@@ -78,6 +79,15 @@ def test_leases_and_locks(lab: Lab) -> None:
     both = start_theirs(lab, ours)
     run_scripts(["leases.py", *both], ["locks.py", *both], ["python_etcd3.py", *both])
     expect_running(ours)
+
+
+def test_etcd3gw(lab: Lab) -> None:
+    member = lab.member().start()
+    client = etcd3gw.client(member.host, member.port)
+    client.put("key", "value")
+    expect("it reads what it has written", client.get("key"), [b"value"])
+    with client.lock("job") as lock:
+        expect("it holds a lock alone", (lock.is_acquired(), client.lock("job").acquire()), (True, False))
 
 
 def test_etcdctl(lab: Lab) -> None:
