@@ -41,9 +41,13 @@ def go_environment() -> dict[str, str]:
     return {"GO111MODULE": "off", "GOPATH": str(GO_PACKAGES), "GOFLAGS": "", "GOCACHE": str(TOOLS / "go-cache")}
 
 
+def go_program_path(folder: Path) -> Path:
+    return TOOLS / "go" / "-".join(folder.resolve().relative_to(ROOT / "Tests/System").parts)
+
+
 def go_program(folder: Path) -> str:
     """Builds the Go program in a folder of the system tests."""
-    program = TOOLS / "go" / "-".join(folder.resolve().relative_to(ROOT / "Tests/System").parts)
+    program = go_program_path(folder)
     run("env", "--chdir", folder, "go", "build", "-o", program, ".", environment=go_environment())
     return str(program)
 

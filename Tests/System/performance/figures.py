@@ -1,13 +1,15 @@
-"""Measures all figures of Sources/Manual/performance.md, and writes them into its tables. It needs an idle machine."""
+"""Measures the figures of Sources/Manual/performance.md that are not of `breadth`, and writes them into its tables.
 
-import os
+It needs an idle machine.
+"""
+
 import re
 import subprocess
 import sys
 from pathlib import Path
 
-from harness import ROOT, Failure, run
-from harness.programs import etcd_3_5
+from harness import ROOT, Failure
+from harness.pages import origin, replace_sections
 
 PAGE = ROOT / "Sources/Manual/performance.md"
 HERE = Path(__file__).parent
@@ -54,23 +56,10 @@ def instructions() -> str:
     return "| Request | Leader | Follower |\n|---|---|---|\n" + "".join(rows)
 
 
-def method() -> str:
-    processor = re.findall(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())[:1]
-    commit = run("git", "-C", ROOT, "log", "-1", "--format=%h", "--", "Sources", ":!*.md", "Package.swift").strip()
-    return (f"The figures are of commit `{commit}` and etcd {etcd_3_5().version}, on {len(os.sched_getaffinity(0))}"
-            f" cores of {''.join(processor) or 'an unknown processor'}.\n")
-
-
 def main() -> None:
-    parts = {"method": method()} | {name: tables(output(command)) for name, command in COMMANDS.items()}
-    parts["instructions"] = instructions()
-    page = PAGE.read_text()
-    for name, text in parts.items():
-        before, marker, rest = page.partition(f"<!-- {name} -->\n")
-        if not marker or not text:
-            raise Failure(f"the page has no place for {name}, or there are no figures")
-        page = f"{before}{marker}\n{text}\n{rest[rest.index('<!-- end -->'):]}"
-    PAGE.write_text(page)
+    parts = {"method": f"The figures are of {origin()}.\n"}
+    parts |= {name: tables(output(command)) for name, command in COMMANDS.items()}
+    replace_sections(PAGE, parts | {"instructions": instructions()})
 
 
 main()

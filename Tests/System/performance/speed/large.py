@@ -58,10 +58,11 @@ def measure_cluster(bench: Bench, size: int, mebibytes: int) -> None:
         during(bench, leader, "filling, with its snapshots",
                lambda: bench.run(leader, "fill", 2, 1, total=transactions, value_bytes=VALUE_BYTES))
         during(bench, leader, "nothing else", lambda: time.sleep(3))
-        during(bench, leader, "backup", lambda: run(bench.lab.holdfast, "snapshot", "save", backup,
-                                                   "--endpoints", leader.url, seconds=SECONDS_MAX))
-        backup.unlink()
-        if size > 1:
+        if size == 1:
+            during(bench, leader, "backup", lambda: run(bench.lab.holdfast, "snapshot", "save", backup,
+                                                       "--endpoints", leader.url, seconds=SECONDS_MAX))
+            backup.unlink()
+        else:
             during(bench, leader, "catch-up of an empty member", lambda: replace(cluster, leader))
         snapshots = re.findall(r".*snapshot (?:started|taken).*", leader.process.output())
         restart(leader)

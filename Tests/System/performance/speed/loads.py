@@ -1,4 +1,4 @@
-"""What watches, keep-alives, locks and floods cost, beside etcd 3.4: three members of each, loaded in turns."""
+"""What watches, locks and floods cost, beside etcd 3.4: three members of each, loaded in turns."""
 
 import contextlib
 import re
@@ -72,11 +72,6 @@ def lag(sides: Sides) -> None:
     sides.measure("1,000 watchers, 20 puts/s", "watch --connections 10 --puts 60 --every 50ms")
 
 
-def keepalive(sides: Sides) -> None:
-    sides.measure("keep-alives, 1 stream", "keepalive --streams 1 --leases 1000 --seconds 3")
-    sides.measure("keep-alives, 500 streams", "keepalive --streams 500 --leases 2 --seconds 3")
-
-
 def puts(sides: Sides, what: str = "no watchers") -> None:
     sides.measure(f"put 1x1, {what}", "call --connections 1 --streams 1 --total 1500")
     sides.measure(f"put 64x4, {what}", f"call {MANY} --total 20000")
@@ -94,15 +89,9 @@ def locks(sides: Sides) -> None:
     sides.measure("our own, one lock, 64 wait", "locks --connections 64 --streams 1 --total 2000 --one", OURS)
 
 
-def claims(sides: Sides) -> None:
-    sides.measure("new keys, 64x4", f"call --method fresh {MANY} --total 40000", OURS)
-    sides.measure("claims, 64x4", f"call --method claim {MANY} --total 40000", OURS)
-
-
 def topics(sides: Sides) -> None:
     for method in ["put", "publish", "advance"]:
         sides.measure(f"{method} 64x4", f"call --method {method} {MANY} --total 20000", OURS)
-    sides.measure("one subscriber catches up", "subscribe --total 300000", OURS)
 
 
 def partitions(sides: Sides) -> None:
@@ -127,4 +116,4 @@ def floods(sides: Sides) -> None:
     sides.flood("logins", "call --method login --streams 900 --total 100000", "--login root:secret")
 
 
-ALL = [fanout, lag, keepalive, puts, reads, locks, claims, topics, partitions, crowd, floods]
+ALL = [fanout, lag, puts, reads, locks, topics, partitions, crowd, floods]

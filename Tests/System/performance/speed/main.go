@@ -1,12 +1,10 @@
 // Loads one member of a cluster, Holdfast's or etcd's, and prints one line of what came of it.
 //
 //	load watch --watchers N --connections C --puts P [--ahead A | --every 50ms]   one key with many watchers
-//	load keepalive --streams S --leases L --seconds T                             L leases on each stream, renewed after each response
-//	load call --method put|fresh|publish|advance|claim|grant|login|lock --connections C --streams M --total N [--seconds T]
+//	load call --method put|publish|advance|claim|grant|login|lock --connections C --streams M --total N [--seconds T]
 //	load run --method put|range|serializable|cas|create|fill|grant --connections C --streams M --total N --seconds T [--keys K] [--value-bytes B]
 //	load zookeeper --method put|serializable|lock …                              the same for ZooKeeper
 //	load locks --connections C --streams M --total N [--one] [--etcd]             takes and releases locks: one each, or one for all
-//	load subscribe --total N                                                      reads N messages that are there already
 //	load partitions --total N --members M --watchers W                            members join a group while routers watch its table
 //	load hold --watchers N [--stalled]                                            watches other keys until it is ended
 //	load record --listen HOST:PORT                                                passes on the calls of other clients, and prints them
@@ -36,7 +34,6 @@ var (
 	ahead       = flag.Int("ahead", 8, "puts that are on their way at once")
 	every       = flag.Duration("every", 0, "a put each so often, and how late watchers hear of it")
 	streams     = flag.Int("streams", 1, "")
-	leases      = flag.Int("leases", 1000, "")
 	seconds     = flag.Int("seconds", 5, "")
 	method      = flag.String("method", "put", "")
 	total       = flag.Int("total", 10000, "")
@@ -76,14 +73,10 @@ func main() {
 	switch command {
 	case "watch":
 		fanOut()
-	case "keepalive":
-		keepAlive()
 	case "call":
 		calls()
 	case "locks":
 		locks()
-	case "subscribe":
-		catchUp()
 	case "partitions":
 		partitions()
 	case "record":
@@ -95,7 +88,7 @@ func main() {
 	case "hold":
 		hold()
 	default:
-		fmt.Fprintln(os.Stderr, "load watch|keepalive|call|run|zookeeper|locks|subscribe|partitions|hold|record; see main.go")
+		fmt.Fprintln(os.Stderr, "load watch|call|run|zookeeper|locks|partitions|hold|record; see main.go")
 		os.Exit(2)
 	}
 }
@@ -238,43 +231,6 @@ func tell(lags []time.Duration) {
 	fmt.Println()
 }
 
-func keepAlive() {
-	c := connect()
-	ids := make(chan uint64, *streams**leases)
-	inTurns(64, *streams**leases, func() {
-		answer, status, why := c.unary("/etcdserverpb.Lease/LeaseGrant", number(1, 600))
-		if status != "0" {
-			must(fmt.Errorf("%s %s", status, why))
-		}
-		each(answer, func(field int, value uint64, _ []byte) {
-			if field == 2 {
-				ids <- value
-			}
-		})
-	})
-	var answers int64
-	began := time.Now()
-	for i := 0; i < *streams; i++ {
-		var first [][]byte
-		for j := 0; j < *leases; j++ {
-			first = append(first, number(1, <-ids))
-		}
-		own := &call{ended: func(status, why string) { must(fmt.Errorf("%s %s", status, why)) }}
-		own.message = func(message []byte) {
-			atomic.AddInt64(&answers, 1)
-			each(message, func(field int, value uint64, _ []byte) {
-				if field == 2 {
-					c.send(own, number(1, value))
-				}
-			})
-		}
-		c.open("/etcdserverpb.Lease/LeaseKeepAlive", first[0], false, own)
-		c.send(own, first[1:]...)
-	}
-	time.Sleep(time.Duration(*seconds) * time.Second)
-	fmt.Printf("keep-alives/s %.0f\n", float64(atomic.LoadInt64(&answers))/time.Since(began).Seconds())
-}
-
 const authenticate = "/etcdserverpb.Auth/Authenticate"
 
 // logIn gets the token for later connections, if --login is given.
@@ -308,8 +264,6 @@ func calls() {
 		path, request = "/etcdserverpb.KV/Range", text(1, []byte("other"))
 	case "advance":
 		path = "/holdfast.v1.Fences/Advance"
-	case "fresh":
-		next = func() []byte { return put(fresh(), make([]byte, valueBytes)) }
 	case "claim":
 		connect().unary("/holdfast.v1.Unique/Define", text(1, text(1, []byte("speed"))))
 		path = "/holdfast.v1.Unique/Change"
@@ -359,38 +313,6 @@ func calls() {
 	for why, count := range refusals {
 		fmt.Println("refused:", count, why)
 	}
-}
-
-// catchUp publishes messages of 100 bytes, and then counts how fast one subscriber gets them all.
-func catchUp() {
-	const batch = 100 // As many as go into one frame.
-	c := connect()
-	name := text(1, []byte(fmt.Sprint("load", time.Now().UnixNano())))
-	c.unary("/holdfast.v1.Topics/Configure", name)
-	request := append([]byte(nil), name...)
-	for i := 0; i < batch; i++ {
-		request = append(request, text(2, make([]byte, 100))...)
-	}
-	for i := 0; i < *total; i += batch {
-		if _, status, why := c.unary("/holdfast.v1.Topics/Publish", request); status != "0" {
-			must(fmt.Errorf("%s %s", status, why))
-		}
-	}
-	count, finished, began := 0, make(chan struct{}), time.Now()
-	own := &call{ended: func(status, why string) { must(fmt.Errorf("%s %s", status, why)) }}
-	own.message = func(message []byte) {
-		each(message, func(field int, _ uint64, _ []byte) {
-			if field == 2 {
-				count++
-			}
-		})
-		if count == *total/batch*batch {
-			close(finished)
-		}
-	}
-	c.open("/holdfast.v1.Topics/Subscribe", text(1, name), true, own)
-	<-finished
-	fmt.Printf("messages/s %.0f\n", float64(count)/time.Since(began).Seconds())
 }
 
 // hold watches keys that are never written, and with --stalled also the one that `call` does, without reading.

@@ -21,7 +21,7 @@ class Bench:
     @contextlib.contextmanager
     def cluster(self, name="holdfast", size=3, flags=(), authority=None):
         """A new cluster, whose data is deleted afterwards. With a certificate authority it has TLS everywhere, and a user."""
-        server = Server(self.options.peer) if name == "peer" else etcd_3_5() if name == "etcd" else holdfast()
+        server = Server(self.options.peer) if name == "peer" else etcd_3_5() if name.startswith("etcd") else holdfast()
         quiet = ["--log-level", "error"] if server.is_etcd else []
         security = {}
         if authority:

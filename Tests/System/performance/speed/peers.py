@@ -1,53 +1,21 @@
 """Holdfast beside ZooKeeper and etcd, in the work that all three can do."""
 
-import contextlib
 import json
 import re
 import resource
-import socket
 import statistics
 from collections.abc import Iterator
 
 from measure import Bench, heading, row, thread_times
 
-from harness import Lab, run, wait_until
-from harness.ports import free_port
-from harness.tools import PATHS
+from harness import run
+from harness.zookeeper import ZooKeeper
 
 # Java compiles the code that runs often.
-WARM_UP_SECONDS = 15
+WARM_UP_SECONDS = 20
 SECONDS, HANDOVERS = 4, 2_000
-WORK = [("put, one at a time", "put", 1, 1), ("put, 64 connections × 4", "put", 64, 4),
-        ("local read, 64 connections × 4", "serializable", 64, 4), ("one lock with 64 waiters", "lock", 64, 1)]
-
-
-class ZooKeeperServer:
-    def __init__(self, lab: Lab, number: int, servers: list[str]) -> None:
-        self.port, folder = free_port(), lab.folder / f"zookeeper{number}"
-        self.endpoint = f"127.0.0.1:{self.port}"
-        folder.mkdir()
-        (folder / "myid").write_text(str(number))
-        (folder / "zoo.cfg").write_text("\n".join([
-            "tickTime=2000", "initLimit=10", "syncLimit=5", "maxClientCnxns=0", "admin.enableServer=false",
-            f"dataDir={folder}", "clientPortAddress=127.0.0.1", f"clientPort={self.port}", *servers]))
-        self.process = lab.start(folder.name, "java", "-Xmx1000m", "-cp", PATHS["zookeeper"],
-                                 "org.apache.zookeeper.server.quorum.QuorumPeerMain", folder / "zoo.cfg")
-
-    def status(self) -> bytes:
-        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.port), 10) as connection:
-            connection.sendall(b"srvr")
-            return connection.makefile("rb").read()
-        return b""
-
-
-class ZooKeeper:
-    def __init__(self, lab: Lab) -> None:
-        servers = [f"server.{number}=127.0.0.1:{free_port()}:{free_port()}" for number in [1, 2, 3]]
-        self.members = [ZooKeeperServer(lab, number, servers) for number in [1, 2, 3]]
-        wait_until("ZooKeeper serves", lambda: all(b"Mode: " in member.status() for member in self.members))
-
-    def leader(self) -> ZooKeeperServer:
-        return next(member for member in self.members if b"Mode: leader" in member.status())
+WORK = [("put, 64 connections × 4", "put", 64, 4), ("local read, 64 connections × 4", "serializable", 64, 4),
+        ("one lock with 64 waiters", "lock", 64, 1)]
 
 
 def processor_times(cluster: object) -> Iterator[float]:
@@ -71,7 +39,7 @@ def load(bench: Bench, side: str, cluster: object, work: list, seconds: int) -> 
 
 def measure(bench: Bench) -> None:
     with bench.cluster() as ours, bench.cluster("etcd") as etcd:
-        sides = {"Holdfast": ours, "ZooKeeper": ZooKeeper(bench.lab), "etcd": etcd}
+        sides = {"Holdfast": ours, "ZooKeeper": ZooKeeper(bench.lab).wait_until_ready(), "etcd": etcd}
         for _, *work in WORK:
             load(bench, "ZooKeeper", sides["ZooKeeper"], work, WARM_UP_SECONDS)
         heading("Work", "Side", "Per second", "Holdfast's ratio", "Members, µs of processor time", "Load program, µs")

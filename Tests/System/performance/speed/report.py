@@ -63,14 +63,13 @@ def table(bench):
 def deployed(bench):
     """With TLS for clients and between members, and with a user."""
     authority = Authority(bench.lab.folder, "ca")
-    library = ["--clients", 256, "--keys", 100_000, "--time", f"{SECONDS}s", "--cacert", authority.file, "--user", LOGIN]
-    compare(bench, {"put by the Swift client": lambda cluster: bench.load_with_library(cluster, *library)} | {
+    compare(bench, {
         work: lambda cluster, load=load: bench.load(cluster, *load, seconds=SECONDS, keys=100_000, cacert=authority.file, login=LOGIN)
         for work, *load in WORK}, authority)
 
 
 def services(bench):
-    """Watches, leases and locks of etcd's API on both sides; then our own services, beside puts of the same clients."""
+    """Watches and locks of etcd's API on both sides; then our own services, beside puts of the same clients."""
     def rate(cluster, words):
         return float(re.search(r"/s (\d+)", run(bench.load_program, *words.split(), "--address", cluster.leader().endpoint))[1])
 
@@ -80,13 +79,11 @@ def services(bench):
     with bench.cluster() as ours, bench.cluster("etcd") as theirs:
         heading("Work", "Holdfast, per second", "etcd, per second", "Ratio")
         for work, words in [("events of one key for 1,000 watchers of 10 clients", "watch --connections 10 --puts 500"),
-                            ("renewals of 1,000 leases on 500 streams", "keepalive --streams 500 --leases 2 --seconds 2"),
-                            ("a lock for each of 256 callers", f"locks {loads.MANY} --total 4000 --etcd"),
-                            ("one lock with 64 waiters", "locks --connections 64 --streams 1 --total 500 --one --etcd")]:
+                            ("a lock for each of 256 callers", f"locks {loads.MANY} --total 4000 --etcd")]:
             rates = medians((ours, words), (theirs, words))
             row(work, *rates, rates[0] / rates[1])
         heading("Work", "Rate, compared with that of puts")
-        for work, words in [("publish a message", "call --method publish"), ("claim a name", "call --method claim"), ("take and release a fenced lock", "locks")]:
+        for work, words in [("publish a message", "call --method publish"), ("take and release a fenced lock", "locks")]:
             rates = medians((ours, f"{words} {loads.MANY} --total 10000"), (ours, f"call {loads.MANY} --total 20000"))
             row(work, rates[0] / rates[1])
 
@@ -199,8 +196,8 @@ def main():
     parts |= {"curves": curves.ALL} | {f"curves-{curve.__name__}": [curve] for curve in curves.ALL}
     parts["kubernetes-calls"] = [lambda bench: kubernetes_calls.record(bench.lab, bench.load_program)]
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("parts", nargs="*", metavar="PART", default=["fanout", "lag", "keepalive", "puts", "crowd"],
-                        help=f"{', '.join([*shared, *parts])} (default: fanout lag keepalive puts crowd)")
+    parser.add_argument("parts", nargs="*", metavar="PART", default=["fanout", "lag", "puts", "crowd"],
+                        help=f"{', '.join([*shared, *parts])} (default: fanout lag puts crowd)")
     parser.add_argument("--rounds", type=int, help="how often each is measured (default: 3 in loads.py, otherwise 5)")
     parser.add_argument("--only", choices=["ours", "theirs"], help="in loads.py: measure one side alone")
     parser.add_argument("--peer", type=os.path.abspath, help="another `holdfast`: instead of etcd")
