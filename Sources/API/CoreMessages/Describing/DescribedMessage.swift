@@ -2,7 +2,7 @@ public import Protobuf
 
 /// A message that is defined by one table of fields. The table decodes it, encodes it, and provides its description for `APISchema`.
 ///
-/// Some tens of nanoseconds slower than hand-written code for each field, so it is meant for messages that are sent rarely.
+/// A little slower than hand-written code, which only the most frequent messages have.
 public protocol DescribedMessage: ProtobufMessage {
     /// The full name, `package.Message`.
     static var name: String { get }
@@ -12,19 +12,13 @@ public protocol DescribedMessage: ProtobufMessage {
 
 extension DescribedMessage {
     public mutating func merge(from reader: inout ProtobufReader) throws(ProtobufError) {
-        let fields = Self.fields
-        while let number = try reader.nextField() {
-            if let place = fields.numbers.firstIndex(of: number) {
-                try fields.readers[place](&self, &reader)
-            } else {
-                try reader.skipField()
-            }
+        try withUnsafeMutablePointer(to: &self) { message throws(ProtobufError) in
+            try Self.fields.codecs.merge(from: &reader, into: message)
         }
     }
 
     public func encode(to bytes: inout [UInt8]) {
-        let writers = Self.fields.writers
-        for place in 0..<writers.count { writers[place](self, &bytes) }
+        withUnsafePointer(to: self) { Self.fields.codecs.encode($0, to: &bytes) }
     }
 
     package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.descriptions.map(\.descriptor)) }

@@ -1,107 +1,107 @@
+internal import Bytes
 public import Protobuf
 
-/// One field of a ``DescribedMessage``: its name, number and type, and the property that stores it.
+/// One field of a ``DescribedMessage``: its name, number and type, and the stored property that has its value.
 public struct MessageField<Message: ProtobufMessage>: Sendable {
-    typealias Read = @Sendable (inout Message, inout ProtobufReader) throws(ProtobufError) -> Void
-    typealias Write = @Sendable (Message, inout [UInt8]) -> Void
-    /// The property of a message that stores a value.
-    public typealias Path<Value> = any WritableKeyPath<Message, Value> & Sendable
+    public typealias Path<Value> = WritableKeyPath<Message, Value>
 
     let descriptor: FieldDescriptor
-    let read: Read
-    let write: Write
+    let codec: FieldCodec
     /// The type of a field that is a described message.
     let part: (any DescribedMessage.Type)?
 
-    private init(
-        _ descriptor: FieldDescriptor, part: (any DescribedMessage.Type)? = nil, read: @escaping Read,
-        write: @escaping Write
+    /// `read` and `write` get the address of the property.
+    private init<Value>(
+        _ descriptor: FieldDescriptor, _ path: Path<Value>, part: (any DescribedMessage.Type)? = nil,
+        read: @escaping FieldCodec.Read, write: @escaping FieldCodec.Write
     ) {
+        guard let offset = MemoryLayout<Message>.offset(of: path) else {
+            unreachable("the value of each field is a stored property")
+        }
         (self.descriptor, self.part) = (descriptor, part)
-        self.read = read
-        self.write = write
+        codec = FieldCodec(number: descriptor.number, offset: offset, read: read, write: write)
     }
 }
 
 /// Short constructors for the tables, one for each type of field.
 extension MessageField {
     package static func bool(_ number: Int, _ name: String, _ path: Path<Bool>) -> Self {
-        Self(.bool(number, name)) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.bool(number, name), path) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: Bool.self).pointee)
         } write: {
-            $1.appendField(number, $0[keyPath: path])
+            $1.appendField(number, $0.assumingMemoryBound(to: Bool.self).pointee)
         }
     }
 
     package static func uint32(_ number: Int, _ name: String, _ path: Path<UInt32>) -> Self {
-        Self(.uint32(number, name)) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.uint32(number, name), path) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: UInt32.self).pointee)
         } write: {
-            $1.appendField(number, $0[keyPath: path])
+            $1.appendField(number, $0.assumingMemoryBound(to: UInt32.self).pointee)
         }
     }
 
     package static func uint64(_ number: Int, _ name: String, _ path: Path<UInt64>) -> Self {
-        Self(.uint64(number, name)) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.uint64(number, name), path) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: UInt64.self).pointee)
         } write: {
-            $1.appendField(number, $0[keyPath: path])
+            $1.appendField(number, $0.assumingMemoryBound(to: UInt64.self).pointee)
         }
     }
 
     package static func int64(_ number: Int, _ name: String, _ path: Path<Int64>) -> Self {
-        Self(.int64(number, name)) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.int64(number, name), path) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: Int64.self).pointee)
         } write: {
-            $1.appendField(number, $0[keyPath: path])
+            $1.appendField(number, $0.assumingMemoryBound(to: Int64.self).pointee)
         }
     }
 
     package static func uint64s(_ number: Int, _ name: String, _ path: Path<[UInt64]>) -> Self {
-        Self(.uint64(number, name, repeated: true)) { message, reader throws(ProtobufError) in
-            try reader.append(to: &message[keyPath: path])
+        Self(.uint64(number, name, repeated: true), path) { value, reader throws(ProtobufError) in
+            try reader.append(to: &value.assumingMemoryBound(to: [UInt64].self).pointee)
         } write: {
-            $1.appendElements(number, $0[keyPath: path])
+            $1.appendElements(number, $0.assumingMemoryBound(to: [UInt64].self).pointee)
         }
     }
 
     package static func int64s(_ number: Int, _ name: String, _ path: Path<[Int64]>) -> Self {
-        Self(.int64(number, name, repeated: true)) { message, reader throws(ProtobufError) in
-            try reader.append(to: &message[keyPath: path])
+        Self(.int64(number, name, repeated: true), path) { value, reader throws(ProtobufError) in
+            try reader.append(to: &value.assumingMemoryBound(to: [Int64].self).pointee)
         } write: {
-            $1.appendElements(number, $0[keyPath: path])
+            $1.appendElements(number, $0.assumingMemoryBound(to: [Int64].self).pointee)
         }
     }
 
     package static func string(_ number: Int, _ name: String, _ path: Path<String>) -> Self {
-        Self(.string(number, name)) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.string(number, name), path) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: String.self).pointee)
         } write: {
-            $1.appendField(number, $0[keyPath: path])
+            $1.appendField(number, $0.assumingMemoryBound(to: String.self).pointee)
         }
     }
 
     package static func strings(_ number: Int, _ name: String, _ path: Path<[String]>) -> Self {
-        Self(.string(number, name, repeated: true)) { message, reader throws(ProtobufError) in
-            try reader.append(to: &message[keyPath: path])
+        Self(.string(number, name, repeated: true), path) { value, reader throws(ProtobufError) in
+            try reader.append(to: &value.assumingMemoryBound(to: [String].self).pointee)
         } write: {
-            $1.appendElements(number, $0[keyPath: path])
+            $1.appendElements(number, $0.assumingMemoryBound(to: [String].self).pointee)
         }
     }
 
     package static func bytes(_ number: Int, _ name: String, _ path: Path<[UInt8]>) -> Self {
-        Self(.bytes(number, name)) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.bytes(number, name), path) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: [UInt8].self).pointee)
         } write: {
-            $1.appendField(number, $0[keyPath: path])
+            $1.appendField(number, $0.assumingMemoryBound(to: [UInt8].self).pointee)
         }
     }
 
     package static func byteStrings(_ number: Int, _ name: String, _ path: Path<[[UInt8]]>) -> Self {
-        Self(.bytes(number, name, repeated: true)) { message, reader throws(ProtobufError) in
-            try reader.append(to: &message[keyPath: path])
+        Self(.bytes(number, name, repeated: true), path) { value, reader throws(ProtobufError) in
+            try reader.append(to: &value.assumingMemoryBound(to: [[UInt8]].self).pointee)
         } write: {
-            $1.appendElements(number, $0[keyPath: path])
+            $1.appendElements(number, $0.assumingMemoryBound(to: [[UInt8]].self).pointee)
         }
     }
 
@@ -111,27 +111,27 @@ extension MessageField {
     )
         -> Self
     {
-        Self(.enumeration(number, name, type)) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.enumeration(number, name, type), path) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: Value.self).pointee)
         } write: {
-            $1.appendField(number, $0[keyPath: path])
+            $1.appendField(number, $0.assumingMemoryBound(to: Value.self).pointee)
         }
     }
 
     package static func message<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<Part?>) -> Self {
-        Self(.message(number, name, Part.name), part: Part.self) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.message(number, name, Part.name), path, part: Part.self) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: Part?.self).pointee)
         } write: {
-            $1.appendField(number, $0[keyPath: path])
+            $1.appendField(number, $0.assumingMemoryBound(to: Part?.self).pointee)
         }
     }
 
     package static func messages<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<[Part]>) -> Self {
-        Self(.message(number, name, Part.name, repeated: true), part: Part.self) {
-            message, reader throws(ProtobufError) in
-            try reader.append(to: &message[keyPath: path])
+        Self(.message(number, name, Part.name, repeated: true), path, part: Part.self) {
+            value, reader throws(ProtobufError) in
+            try reader.append(to: &value.assumingMemoryBound(to: [Part].self).pointee)
         } write: {
-            $1.appendElements(number, $0[keyPath: path])
+            $1.appendElements(number, $0.assumingMemoryBound(to: [Part].self).pointee)
         }
     }
 
@@ -144,10 +144,10 @@ extension MessageField {
     package static func header(_ path: Path<ResponseHeader?>) -> Self { header("holdfast.v1.Header", path) }
 
     private static func header(_ type: String, _ path: Path<ResponseHeader?>) -> Self {
-        Self(.message(1, "header", type)) { message, reader throws(ProtobufError) in
-            try reader.read(into: &message[keyPath: path])
+        Self(.message(1, "header", type), path) { value, reader throws(ProtobufError) in
+            try reader.read(into: &value.assumingMemoryBound(to: ResponseHeader?.self).pointee)
         } write: {
-            $1.appendField(1, $0[keyPath: path])
+            $1.appendField(1, $0.assumingMemoryBound(to: ResponseHeader?.self).pointee)
         }
     }
 }
