@@ -40,7 +40,10 @@ extension ProtobufReader {
             try skipField()
             return nil
         }
-        guard let string = String(validating: try takeSlice(), as: UTF8.self) else { throw .invalidUTF8 }
+        // Decoding replaces invalid bytes. Even with this comparison it is faster than `String(validating:as:)`.
+        let slice = try takeSlice()
+        var string = String(decoding: slice, as: UTF8.self)
+        guard string.withUTF8({ $0.elementsEqual(slice) }) else { throw .invalidUTF8 }
         return string
     }
 

@@ -30,7 +30,8 @@ extension [UInt8] {
     public mutating func appendElement(_ number: Int, _ value: String) {
         appendTag(number, .lengthDelimited)
         appendVarint(UInt64(value.utf8.count))
-        append(contentsOf: value.utf8)
+        var value = value
+        value.withUTF8 { append(contentsOf: $0) }
     }
 
     @inlinable
