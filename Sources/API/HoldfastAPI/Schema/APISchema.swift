@@ -44,14 +44,18 @@ public enum APISchema {
         enumsOfEtcd.filter { $0.name.hasPrefix(package + ".") }
     }
 
-    private static let messagesByName = Dictionary(
-        files.flatMap(\.messages).map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
-
     private static let enumsByName = Dictionary(
         files.flatMap(\.enums).map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
 
-    /// The message with this full name.
-    public static func message(_ name: String) -> MessageDescriptor? { messagesByName[name] }
+    /// The message with this full name. Describing all messages takes longer than most commands, so only the groups up to its own are built.
+    public static func message(_ name: String) -> MessageDescriptor? {
+        let groups: [() -> [MessageDescriptor]] = [
+            { messagesKV }, { messagesWatch }, { messagesLease }, { messagesKeyValue }, { messagesMaintenance },
+            { messagesCluster }, { messagesAuth }, { files.flatMap(\.messages) },
+        ]
+        for group in groups { if let found = group().first(where: { $0.name == name }) { return found } }
+        return nil
+    }
 
     /// The enum with this full name.
     public static func enumeration(_ name: String) -> EnumDescriptor? { enumsByName[name] }
