@@ -1,7 +1,7 @@
 internal import Bytes
 
 /// A JSON value to write. The members of objects keep their order.
-public indirect enum JSONValue: Sendable {
+public enum JSONValue: Sendable {
     case object([(name: String, value: JSONValue)])
     case array([JSONValue])
     case text(String)
@@ -13,12 +13,21 @@ public indirect enum JSONValue: Sendable {
     /// A number that is already formatted, such as 1.50.
     case decimal(String)
     case flag(Bool)
+    /// Any value that is already JSON.
+    case formatted([UInt8])
 
     public static func number(_ number: Int) -> Self { .number(Int64(number)) }
 
     /// An object without the members whose value is nil: etcdctl leaves out zero values, too.
     public static func members(_ members: KeyValuePairs<String, JSONValue?>) -> Self {
         .object(members.compactMap { name, value in value.map { (name, $0) } })
+    }
+
+    /// For a long array: each value is written at once, so that there is never a tree of all.
+    public static func array<Element>(of elements: [Element], _ value: (Element) -> JSONValue) -> Self {
+        var bytes: [UInt8] = []
+        append(elements, between: "[", "]", to: &bytes) { value($0).append(to: &$1) }
+        return .formatted(bytes)
     }
 
     /// The JSON text, on one line.
@@ -46,6 +55,10 @@ public indirect enum JSONValue: Sendable {
         case .unsigned(let number): bytes.appendJSONNumber(number)
         case .decimal(let number): bytes += Array(number.utf8)
         case .flag(let isTrue): bytes.appendJSON(isTrue ? "true" : "false")
+        case .formatted(let json):
+            // With room for what closes it, so that a large value is copied only once.
+            if json.count > bytes.capacity { bytes.reserveCapacity(bytes.count + json.count + 256) }
+            bytes += json
         }
     }
 

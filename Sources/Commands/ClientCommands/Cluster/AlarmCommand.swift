@@ -70,7 +70,7 @@ struct AlarmCommand: ResponseCommand {
         // Each line ends with a space, as in etcdctl.
         try context.show(
             response, Lines(response.alarms.map { "memberID:\($0.memberID) alarm:\($0.alarm.name) " }),
-            adding: [("alarms", .array([]))], changing: Self.withNames,
+            adding: [("alarms", .array([]))], changing: { Self.withNames(of: response.alarms, in: $0) },
             table: TextTable(
                 ["member", "alarm"], response.alarms.map { [String($0.memberID, radix: 16), $0.alarm.name] }))
         return .done
@@ -85,17 +85,12 @@ struct AlarmCommand: ResponseCommand {
         """)
 
     /// Replaces the numbers of alarms by names, which holdfast's JSON has instead.
-    private static func withNames(_ json: JSONValue) -> JSONValue {
+    private static func withNames(of alarms: [AlarmMember], in json: JSONValue) -> JSONValue {
         guard case .object(let members) = json else { return json }
-        return .object(
-            members.map { name, value in
-                switch value {
-                case .array(let alarms) where name == "alarms": (name, .array(alarms.map(withNames)))
-                case .number(let number) where name == "alarm":
-                    (name, .text(AlarmType(rawValue: Int32(truncatingIfNeeded: number)).name))
-                default: (name, value)
-                }
-            })
+        let named = JSONValue.array(of: alarms) {
+            .members(["memberID": $0.memberID == 0 ? nil : .unsigned($0.memberID), "alarm": .text($0.alarm.name)])
+        }
+        return .object(members.map { ($0.name, $0.name == "alarms" ? named : $0.value) })
     }
 }
 

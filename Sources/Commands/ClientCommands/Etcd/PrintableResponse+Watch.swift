@@ -8,7 +8,7 @@ extension WatchResponse: PrintableResponse {
     var json: JSONValue {
         .object([
             ("Header", ResponseJSON.value(header ?? ResponseHeader(), "etcdserverpb.ResponseHeader")),
-            ("Events", .array(events.map { ResponseJSON.value($0, "mvccpb.Event") })),
+            ("Events", .array(of: events) { ResponseJSON.value($0, "mvccpb.Event") }),
             ("CompactRevision", .number(compactRevision)), ("Canceled", .flag(canceled)), ("Created", .flag(created)),
         ])
     }

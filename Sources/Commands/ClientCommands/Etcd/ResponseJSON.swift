@@ -1,7 +1,9 @@
+internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import JSON
 internal import Protobuf
+internal import Synchronization
 
 /// Formats responses as etcdctl does, which uses Go's JSON encoder on the protobuf structs: names of the protocol, numbers as numbers, enums by
 /// number, bytes in base64, and no zero values.
@@ -11,59 +13,115 @@ enum ResponseJSON {
         .object(members(message, name))
     }
 
+    /// The values are formatted already, because a tree of many keys would be several times as large as its text.
     static func members(_ message: some ProtobufMessage, _ name: String) -> [(name: String, value: JSONValue)] {
-        message.encoded().withUnsafeBytes { members($0, name) }
+        message.encoded().withUnsafeBytes { bytes in
+            var reader = MemberReader(bytes, fields(of: name))
+            var members: [(name: String, value: JSONValue)] = []
+            while let name = reader.name {
+                var json: [UInt8] = []
+                reader.takeValue(appendingTo: &json)
+                members.append((name, .formatted(json)))
+            }
+            return members
+        }
     }
 
-    private static func members(
-        _ bytes: UnsafeRawBufferPointer, _ name: String
-    ) -> [(name: String, value: JSONValue)] {
-        guard let descriptor = APISchema.message(name) else { return [] }
-        var found: [Int: [JSONValue]] = [:]
-        var reader = ProtobufReader(bytes, limits: .response)
-        // Decoding cannot fail, because the bytes were encoded here.
-        while let number = (try? reader.nextField()) ?? nil {
-            guard let field = descriptor.fields.first(where: { $0.number == number }),
-                let values = try? values(of: field, in: &reader)
-            else {
+    private static let known = Mutex<[String: [FieldDescriptor]]>([:])
+
+    private static func fields(of name: String) -> [FieldDescriptor] {
+        known.withLock { known in
+            if let fields = known[name] { return fields }
+            let fields = APISchema.message(name)?.fields ?? []
+            known[name] = fields
+            return fields
+        }
+    }
+
+    /// The members of one object. Its bytes were encoded here, so they are valid, and the elements of a repeated field follow each other.
+    private struct MemberReader: ~Copyable {
+        private var reader: ProtobufReader
+        private let fields: [FieldDescriptor]
+        /// That of the reader's field in `fields`; nil at the end.
+        private var place: Int?
+
+        init(_ bytes: UnsafeRawBufferPointer, _ fields: [FieldDescriptor]) {
+            reader = ProtobufReader(bytes, limits: .response)
+            self.fields = fields
+            advance()
+        }
+
+        /// That of the next member; nil at the end.
+        var name: String? {
+            guard let place else { return nil }
+            guard let oneof = fields[place].oneof else { return fields[place].name }
+            // Go makes `Response` of the oneof `response`.
+            return oneof.split(separator: "_").map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
+        }
+
+        private mutating func advance() {
+            while let number = try? reader.nextField() {
+                place = fields.indices.first { [fields] in fields[$0].number == number }
+                if place != nil { return }
                 try? reader.skipField()
-                continue
             }
-            found[number, default: []] += values
+            place = nil
         }
-        return descriptor.fields.compactMap { field in
-            guard let values = found[field.number], let last = values.last else { return nil }
-            guard let oneof = field.oneof else { return (field.name, field.isRepeated ? .array(values) : last) }
-            return (goName(oneof), .object([(field.name, last)]))
-        }
-    }
 
-    private static func values(
-        of field: FieldDescriptor, in reader: inout ProtobufReader
-    ) throws(ProtobufError) -> [JSONValue] {
-        switch field.kind {
-        case .string: return try reader.readString().map { [.text($0)] } ?? []
-        case .bytes: return try reader.readBytes().map { [.bytes($0)] } ?? []
-        case .message(let name): return try reader.readSlice().map { [.object(members($0, name))] } ?? []
-        case .bool, .int32, .int64, .uint32, .uint64, .enumeration:
-            var numbers: [UInt64] = []
-            if field.isRepeated {
-                try reader.forEachVarint { numbers.append($0) }
-            } else if let number = try reader.readVarint() {
-                numbers = [number]
+        mutating func takeValue(appendingTo json: inout [UInt8]) {
+            guard let first = place else { return }
+            let (kind, isRepeated, isInOneof) = (
+                fields[first].kind, fields[first].isRepeated, fields[first].oneof != nil
+            )
+            if isInOneof {
+                json.appendJSON("{")
+                json.appendJSONString(fields[first].name)
+                json.appendJSON(":")
             }
-            return numbers.map { number in
-                switch field.kind {
-                case .bool: .flag(number != 0)
-                case .uint32, .uint64: .unsigned(number)
-                default: .number(Int64(bitPattern: number))
+            if isRepeated { json.appendJSON("[") }
+            var inner: [FieldDescriptor] = []
+            if case .message(let name) = kind { inner = ResponseJSON.fields(of: name) }
+            repeat {
+                try? takeElements(kind, inner, appendingTo: &json)
+                advance()
+            } while place == first
+            // Each element is followed by a comma.
+            json.removeLast()
+            if isRepeated { json.appendJSON("]") }
+            if isInOneof { json.appendJSON("}") }
+        }
+
+        /// Takes one element, or all of a packed field.
+        private mutating func takeElements(
+            _ kind: FieldDescriptor.Kind, _ inner: [FieldDescriptor], appendingTo json: inout [UInt8]
+        ) throws(ProtobufError) {
+            switch kind {
+            case .string: json.appendJSONString(try reader.readString() ?? "")
+            case .bytes:
+                json.appendJSON("\"")
+                if let bytes = try reader.readSlice() { Base64.standard.append(bytes, to: &json) }
+                json.appendJSON("\"")
+            case .message:
+                var object = MemberReader(try reader.readSlice() ?? .init(start: nil, count: 0), inner)
+                json.appendJSON("{")
+                while let name = object.name {
+                    json.appendJSONString(name)
+                    json.appendJSON(":")
+                    object.takeValue(appendingTo: &json)
+                    if object.place != nil { json.appendJSON(",") }
+                }
+                json.appendJSON("}")
+            case .bool, .int32, .int64, .uint32, .uint64, .enumeration:
+                return try reader.forEachVarint { number in
+                    switch kind {
+                    case .bool: json.appendJSON(number == 0 ? "false" : "true")
+                    case .uint32, .uint64: json.appendJSONNumber(number)
+                    default: json.appendJSONNumber(Int64(bitPattern: number))
+                    }
+                    json.appendJSON(",")
                 }
             }
+            json.appendJSON(",")
         }
-    }
-
-    /// The name that Go generates for a oneof: `response` becomes `Response`.
-    private static func goName(_ name: String) -> String {
-        name.split(separator: "_").map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
     }
 }

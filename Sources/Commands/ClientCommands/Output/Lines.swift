@@ -1,3 +1,5 @@
+internal import JSON
+
 /// Lines of output. A `String` always takes one line, so no name in it can make a row appear. Bytes are data, and stay as they are.
 struct Lines: Sendable {
     private(set) var bytes: [UInt8] = []
@@ -8,7 +10,15 @@ struct Lines: Sendable {
 
     init(_ lines: some Sequence<String>) { for line in lines { add(line) } }
 
-    mutating func add(_ line: String) { add(Array(VisibleText.line(line).utf8)) }
+    init(json: JSONValue) {
+        bytes = json.encoded
+        bytes.append(UInt8(ascii: "\n"))
+    }
+
+    mutating func add(_ line: String) {
+        bytes += VisibleText.line(line).utf8
+        bytes.append(UInt8(ascii: "\n"))
+    }
 
     mutating func add(_ line: [UInt8]) {
         bytes += line

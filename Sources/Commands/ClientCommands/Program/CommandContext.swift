@@ -93,9 +93,8 @@ struct CommandContext: Sendable {
         switch options.format {
         case .simple: try write(simple())
         case .json:
-            var lines = Lines()
-            lines.add(json(dialect == .holdfast ? change(response.json) : response.json, adding: members()).encoded)
-            try write(lines)
+            try write(
+                Lines(json: json(dialect == .holdfast ? change(response.json) : response.json, adding: members())))
         case .table: try write(table().lines)
         case .fields:
             var fields = ResponseFields()
@@ -124,10 +123,7 @@ struct CommandContext: Sendable {
     ) throws(OutputClosed) {
         switch options.format {
         case .simple: try write(simple())
-        case .json:
-            var lines = Lines()
-            lines.add(json().encoded)
-            try write(lines)
+        case .json: try write(Lines(json: json()))
         case .table: try write(table().lines)
         // Unreachable: commands that use this method do not support these formats.
         case .fields, .protobuf: break

@@ -201,8 +201,8 @@ struct UniqueListCommand: ClientCommand {
             try await client.uniqueNames(in: namespace).list(beginningWith: prefix, of: owner, limit: limit)
         }
         try context.show(
-            Lines(claims.map { "\($0.value), \($0.owner)" }),
-            json: .members(["claims": .array(claims.map(\.json))]),
+            Lines(claims.lazy.map { "\($0.value), \($0.owner)" }),
+            json: .members(["claims": .array(of: claims) { $0.json }]),
             table: TextTable(Claim.titles, claims.map(\.cells)))
         return .done
     }
