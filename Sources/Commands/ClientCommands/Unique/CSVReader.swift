@@ -23,7 +23,13 @@ struct CSVReader {
     /// UTF-8 with one zero byte, at the end.
     private let bytes: [UInt8]
     /// Nil until the user, the file or its first rows have named it. A comma is assumed then.
-    var separator: Unicode.Scalar?
+    var separator: Unicode.Scalar? {
+        get { namedSeparator }
+        set { (namedSeparator, ends[0]) = (newValue, UInt8(ascii: newValue ?? ",")) }
+    }
+    private var namedSeparator: Unicode.Scalar?
+    /// What ends a field without quotes, as a C string.
+    private var ends: [UInt8] = [UInt8(ascii: ","), 0x0A, 0x0D, 0]
     let hasQuotes: Bool
     private var place = 0
     private var line = 1
@@ -44,7 +50,8 @@ struct CSVReader {
         guard strlen(bytes) == bytes.count - 1 else {
             throw CommandError("the file has zero bytes, as UTF-16 or a binary file has. Save it as CSV UTF-8")
         }
-        (self.separator, self.hasQuotes) = (separator, hasQuotes)
+        self.hasQuotes = hasQuotes
+        self.separator = separator
         // Excel's way to name the separator.
         if bytes.starts(with: "sep=".utf8), (1..<0x80).contains(bytes[4]) {
             (self.separator, place) = (Unicode.Scalar(bytes[4]), 5)
@@ -53,12 +60,12 @@ struct CSVReader {
 
     /// The next row that is not empty; nil at the end.
     mutating func next() throws(CommandError) -> Row? {
-        let ends = [UInt8(ascii: separator ?? ","), 0x0A, 0x0D, 0]
         while bytes[place] != 0 {
             // Each of several files that were joined may have a byte order mark.
             if bytes[place] >= 0x80 { place = FileText.unmarked(bytes[place...]).startIndex }
             var row = Row(line: line)
-            repeat { row.fields.append(try field(of: &row, endingAt: ends)) } while take(ends[0])
+            row.fields.reserveCapacity(8)
+            repeat { row.fields.append(try field(of: &row)) } while take(ends[0])
             _ = takeLineEnd()
             row.width = row.fields.count
             while row.fields.last?.isEmpty == true { row.fields.removeLast() }
@@ -67,7 +74,7 @@ struct CSVReader {
         return nil
     }
 
-    private mutating func field(of row: inout Row, endingAt ends: [UInt8]) throws(CommandError) -> String {
+    private mutating func field(of row: inout Row) throws(CommandError) -> String {
         let (first, begin) = (line, place)
         while take(0x20) {}
         guard hasQuotes, take(0x22) else {

@@ -13,7 +13,10 @@ struct NameColumns {
 
     var name = 0
     var owner = 1
-    var header: Row?
+    private(set) var header: Row? {
+        didSet { knownTitles = Self.titles(knownBeside: header) }
+    }
+    private var knownTitles: Set<String> = []
 
     /// - Parameters:
     ///   - head: the first rows.
@@ -22,6 +25,7 @@ struct NameColumns {
     init(in head: [Row], wanted: [String]?, headerLine line: Int?) throws(CommandError) {
         let titles = Self.titles(among: wanted)
         header = head.first { row in line.map { $0 == row.line } ?? Self.isHeader(row, wanted: wanted) }
+        knownTitles = Self.titles(knownBeside: header)
         if let line, line > 0, header == nil { throw CommandError("--header: line \(line) begins no row") }
         if titles == nil, let numbers = wanted?.compactMap({ Int($0) }) {
             (name, owner) = (numbers[0] - 1, numbers[1] - 1)
@@ -74,9 +78,12 @@ struct NameColumns {
 
     /// Whether the row has several titles, and one of them in place of a name or an owner.
     func hasTitles(_ row: Row) -> Bool {
-        let known = Self.nameTitles + Self.ownerTitles + (header?.fields.map(Self.title) ?? []).filter { !$0.isEmpty }
-        func isTitle(_ text: String) -> Bool { known.contains(Self.title(text)) }
+        func isTitle(_ text: String) -> Bool { knownTitles.contains(Self.title(text)) }
         return (isTitle(row.field(name)) || isTitle(row.field(owner))) && row.fields.count(where: isTitle) > 1
+    }
+
+    private static func titles(knownBeside header: Row?) -> Set<String> {
+        Set(nameTitles + ownerTitles + (header?.fields.map(title) ?? []).filter { !$0.isEmpty })
     }
 
     /// Nil if the user has given numbers, or nothing.

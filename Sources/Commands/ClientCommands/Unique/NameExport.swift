@@ -17,20 +17,28 @@ enum NameExport {
         let time = expires.map { Timestamp(millisecondsSince1970: $0).text } ?? ""
         // A spreadsheet would take a lease such as 12e4 for a number.
         let middle = ",\(kind.rawValue),\(time),\(lease.map { "0x\($0)" } ?? ""),"
-        return field(Array(name.utf8)) + ",".utf8 + field(Array(owner.utf8)) + middle.utf8 + field(metadata)
+        var row: [UInt8] = []
+        row.reserveCapacity(name.utf8.count + 1 + owner.utf8.count + middle.utf8.count + metadata.count)
+        row += field(Array(name.utf8))
+        row.append(UInt8(ascii: ","))
+        row += field(Array(owner.utf8))
+        row += middle.utf8
+        row += field(metadata)
+        return row
     }
 
     private static func field(_ bytes: [UInt8]) -> [UInt8] {
         guard let first = bytes.first else { return [] }
         var text: [UInt8] = []
+        text.reserveCapacity(bytes.count)
         for piece in TextPieces(bytes) {
             switch piece {
             case .invalid(let byte): text += Escapes.byte(byte)
             case .scalar("\\"): text += "\\\\".utf8
             case .scalar("\""): text += "\"\"".utf8
-            case .scalar(let scalar):
-                let isPlain = scalar.isASCII ? scalar >= " " && scalar != "\u{7F}" : scalar.isPrintable
-                text += isPlain ? Array(scalar.utf8) : scalar.utf8.flatMap(Escapes.byte)
+            case .scalar(let scalar) where (0x20..<0x7F).contains(scalar.value): text.append(UInt8(scalar.value))
+            case .scalar(let scalar) where scalar.isPrintable: text += scalar.utf8
+            case .scalar(let scalar): text += scalar.utf8.flatMap(Escapes.byte)
             }
         }
         // A spreadsheet runs a formula, and an import reports what looks mangled.
@@ -39,13 +47,19 @@ enum NameExport {
         {
             text = Array(bytes.flatMap(Escapes.byte))
         }
-        let needsQuotes = text.contains { ",;|\" ".utf8.contains($0) }
+        let needsQuotes = text.contains { byte in
+            switch Unicode.Scalar(byte) {
+            case ",", ";", "|", "\"", " ": true
+            default: false
+            }
+        }
         return needsQuotes ? Array("\"".utf8) + text + "\"".utf8 : text
     }
 
     /// The bytes of a field; nil if it has an unknown escape.
     static func unescaped(_ field: String) -> [UInt8]? {
         var (rest, bytes) = (Array(field.utf8)[...], [UInt8]())
+        bytes.reserveCapacity(rest.count)
         while let byte = rest.popFirst() {
             guard byte == UInt8(ascii: "\\") else {
                 bytes.append(byte)

@@ -21,7 +21,6 @@ struct NameTable {
 
     private typealias Row = CSVReader.Row
 
-    private static let digit = Pattern("[0-9]")
     /// A number, a UUID, or a long hexadecimal number.
     private static let id = Pattern("^([0-9]+|[-0-9a-fA-F]{16,})$")
     private static let numbered = Pattern("^[-_A-Za-z]*[0-9][-_0-9A-Za-z]*$")
@@ -81,15 +80,14 @@ struct NameTable {
         }
         var (rest, padded, first) = (self, 0, (line: Int, form: String?)?.none)
         while let row = try rest.nextRow() {
-            if isExport, try rest.entry(of: row) == nil { continue }
+            if isExport, try rest.uncheckedEntry(of: row) == nil { continue }
             count += 1
             if row.padded.contains(rest.columns.name) { padded += 1 }
             let owner = row.field(rest.columns.owner)
-            let isID = Self.id.occurs(in: owner)
-            if !owner.isEmpty { hasIDs = hasIDs ?? isID }
+            if hasIDs == nil, !owner.isEmpty { hasIDs = Self.id.occurs(in: owner) }
             // Unknown titles cannot be told from a name and an owner, unless all owners are IDs of one form.
             guard columns.header == nil, headerLine == nil else { continue }
-            let form = isID ? "" : Self.form(of: owner)
+            let form = Self.id.occurs(in: owner) ? "" : Self.form(of: owner)
             // Programs number the columns, as in 0,1 or V1,V2.
             let isNumbered =
                 first == nil
@@ -111,13 +109,15 @@ struct NameTable {
         (policy, hasOddPadding) = (rest.policy, padded < count && columns.header?.padded.isEmpty != false)
     }
 
+    private static func hasDigit(_ text: String) -> Bool { text.utf8.contains { (0x30...0x39).contains($0) } }
+
     private static func isNameAndID(_ row: Row) -> Bool {
-        row.padded.isEmpty && !digit.occurs(in: row.fields[0]) && numbered.occurs(in: row.fields[1])
+        row.padded.isEmpty && !hasDigit(row.fields[0]) && numbered.occurs(in: row.fields[1])
     }
 
     /// Equal for IDs such as `account-7` and `account-12`, and for email addresses.
     private static func form(of owner: String) -> String? {
-        owner.contains("@") ? "@" : digit.occurs(in: owner) ? owner.filter { !$0.isNumber } : nil
+        owner.contains("@") ? "@" : hasDigit(owner) ? owner.filter { !$0.isNumber } : nil
     }
 
     private static func read(_ head: inout [Row], from reader: CSVReader) throws(CommandError) {
@@ -214,7 +214,7 @@ struct NameTable {
     /// Files that were joined have a header each, perhaps with its columns in another order.
     private mutating func takeHeader(_ row: Row) throws(CommandError) -> Bool {
         if row.fields == columns.header?.fields { return true }
-        guard !isExport, !Self.digit.occurs(in: row.field(columns.owner)), columns.hasTitles(row) else { return false }
+        guard !isExport, !Self.hasDigit(row.field(columns.owner)), columns.hasTitles(row) else { return false }
         if row.fields.sorted() == columns.header?.fields.sorted(), wanted == NameColumns.titles(among: wanted) {
             try columns.choose(in: row, titles: wanted)
             return true
@@ -226,9 +226,14 @@ struct NameTable {
     }
 
     /// Nil for the rules and the end of an export.
-    private mutating func entry(of row: Row) throws(CommandError) -> Entry? {
+    private mutating func uncheckedEntry(of row: Row) throws(CommandError) -> Entry? {
         var entry = Entry(line: row.line, name: row.field(columns.name), owner: row.field(columns.owner))
         if isExport, try !read(exported: row, into: &entry) { return nil }
+        return entry
+    }
+
+    private mutating func entry(of row: Row) throws(CommandError) -> Entry? {
+        guard var entry = try uncheckedEntry(of: row) else { return nil }
         entry.defect = Self.defect(of: entry)
         if hasOddPadding, !ignoresPadding, row.padded.contains(columns.name) {
             entry.defect = "the name has spaces around it; remove them, or put it in quotes"
