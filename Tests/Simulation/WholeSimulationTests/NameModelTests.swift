@@ -78,10 +78,13 @@ import Workloads
         }
 
         func checkLists() async throws {
-            var request = ListClaimsRequest()
-            try #require(try await Set(names.page(&request).map(\.summary)) == Set(model.claims.map(\.summary)))
+            var (request, claims, blocks) = (ListClaimsRequest(), [ClaimMessage](), [[[UInt8]]]())
+            try await names.forEachPage(of: request) { claims += $0 }
+            try #require(Set(claims.map(\.summary)) == Set(model.claims.map(\.summary)))
             request.blocks = true
-            let blocks = try await names.page(&request).map { [Array($0.original.utf8), Array($0.owner.utf8)] }
+            try await names.forEachPage(of: request) { page in
+                blocks += page.map { [Array($0.original.utf8), Array($0.owner.utf8)] }
+            }
             try #require(Set(blocks) == Set(model.blocks.map { [$0.name, $0.owner] }))
         }
 

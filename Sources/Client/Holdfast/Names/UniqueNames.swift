@@ -223,23 +223,41 @@ extension UniqueNames {
         guard owner != "" else { throw HoldfastError(.invalidArgument, .notApplied, "the owner is empty") }
         var (found, request) = ([Claim](), ListClaimsRequest())
         (request.prefix, request.owner) = (prefix, owner ?? "")
-        while found.count < limit {
-            request.limit = Int64(limit - found.count)
-            found += try await page(&request).map(Claim.init)
-            guard !request.after.isEmpty else { break }
+        guard limit > 0 else { return [] }
+        request.limit = Int64(limit)
+        do {
+            try await forEachPage(of: request) { found += $0.map(Claim.init) }
+        } catch {
+            throw error as? HoldfastError ?? HoldfastError(.failed, .notApplied, "\(error)")
         }
         return found
     }
 
-    /// Reads a page of this namespace, and prepares the request for the next one, of the same revision. Its `after` is empty after the last.
-    package func page(_ request: inout ListClaimsRequest) async throws(HoldfastError) -> [ClaimMessage] {
+    /// Passes the pages of one revision to `body`, and reads the next one meanwhile. A limit is for all of them together.
+    package func forEachPage(of request: ListClaimsRequest, _ body: ([ClaimMessage]) throws -> Void) async throws {
+        var (claims, rest) = try await page(request)
+        while let request = rest {
+            async let next = page(request)
+            try body(claims)
+            (claims, rest) = try await next
+        }
+        try body(claims)
+    }
+
+    /// Returns a page, and the request for the next one unless it is the last.
+    private func page(_ request: ListClaimsRequest) async throws(HoldfastError) -> ([ClaimMessage], ListClaimsRequest?)
+    {
+        var request = request
         request.namespace = namespace
         let response: ClaimsResponse = try await client.read(.uniqueList, request)
+        let hasAll = request.limit > 0 && response.claims.count >= request.limit
+        guard !response.next.isEmpty, !hasAll else { return (response.claims, nil) }
         request.after = response.next
+        if request.limit > 0 { request.limit -= Int64(response.claims.count) }
         #if Mutations
-            if !response.next.isEmpty, hasMutation(.listOfNamesMixesRevisions) { return response.claims }
+            if hasMutation(.listOfNamesMixesRevisions) { return (response.claims, request) }
         #endif
         if request.revision == 0 { request.revision = response.header?.revision ?? 0 }
-        return response.claims
+        return (response.claims, request)
     }
 }

@@ -25,10 +25,11 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
     /// Under nested commands `HOLDFAST_FENCE` has several tokens. The result then has the number of the innermost,
     /// and ``withFencingTokens(_:isolation:_:)`` adds them all.
     public init?(_ text: String) {
-        guard let equals = text.lastIndex(of: "="), let number = Int64(text[text.index(after: equals)...]),
-            text[..<equals].contains("/")
+        let bytes = text.utf8
+        guard let equals = bytes.lastIndex(of: UInt8(ascii: "=")), bytes[..<equals].contains(UInt8(ascii: "/")),
+            let number = Int64(Substring(bytes[bytes.index(after: equals)...]))
         else { return nil }
-        (self.number, resource) = (number, String(text[..<equals]))
+        (self.number, resource) = (number, String(Substring(bytes[..<equals])))
     }
 
     /// The tokens of a text that had several. A space in a name is escaped.

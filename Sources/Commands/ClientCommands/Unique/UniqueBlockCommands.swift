@@ -57,7 +57,7 @@ struct UniqueBlocksCommand: ClientCommand {
         let blocks = try await context.withClient { client in
             var (found, request) = ([ClaimMessage](), ListClaimsRequest())
             request.blocks = true
-            repeat { found += try await client.uniqueNames(in: namespace).page(&request) } while !request.after.isEmpty
+            try await client.uniqueNames(in: namespace).forEachPage(of: request) { found += $0 }
             return found
         }
         try context.show(

@@ -37,13 +37,12 @@ struct UniqueExportCommand: ClientCommand {
                 #endif
                 var (request, count) = (ListClaimsRequest(), 0)
                 (request.blocks, request.revision) = (isOfBlocks, revision)
-                repeat {
-                    let page = try await names.page(&request)
+                try await names.forEachPage(of: request) { page in
                     try context.write(Self.rows(page))
                     count += page.count
-                    guard !context.console.isTerminal(.output) else { continue }
+                    guard !context.console.isTerminal(.output) else { return }
                     context.showProgress(isOfBlocks ? "\(count) blocks" : "\(count) of \(definition.claims) names")
-                } while !request.after.isEmpty
+                }
             }
             var end = Lines()
             end.add(NameExport.row(.end))
