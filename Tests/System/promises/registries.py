@@ -170,6 +170,28 @@ def test_import_over_reservation(lab: Lab) -> None:
     expect("and stays", "newer" in sh("holdfast unique export b"))
 
 
+def test_import_that_checks_ahead(lab: Lab) -> None:
+    """An import checks the next 1,000 rows while it claims. Rows that collide with those claims are checked again."""
+    sh = Shell(lab.member().start())
+    rows = [f"name{number},{number}" for number in range(3000)]
+    rows[500], rows[1001], rows[1002], rows[2500] = "NAME499,7", "name999,999", "NAME998,7", "NAME499,8"
+    with open("file", "w", encoding="utf-8") as file:
+        file.write("\n".join(["name,owner", *rows]))
+    sh("holdfast unique configure n --steps ascii-lowercase")
+    summary = sh("! holdfast unique import n file --dry-run").splitlines()[-1]
+    expect("the dry run", summary, "2996 would be claimed, 1 claimed before, 3 not claimed")
+    expect("the result is that of claims in order", sh("! holdfast unique import n file").splitlines(), [
+        "line 502: NAME499: taken: name499 belongs to 499 (line 501)",
+        "line 1004: NAME998: taken: name998 belongs to 998 (line 1000)",
+        "line 2502: NAME499: taken: name499 belongs to 499 (line 501)",
+        "2996 claimed, 1 claimed before, 3 not claimed",
+    ])
+    names = sh("holdfast unique list n").splitlines()
+    expect("all pages are listed", (len(set(names)), sorted(names) == names), (2996, True))
+    for limit in [1000, 1001, 2000]:
+        expect("a limit is for all pages", sh(f"holdfast unique list n --limit {limit}").splitlines(), names[:limit])
+
+
 def test_publish_of_empty_input(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("holdfast topic configure t")

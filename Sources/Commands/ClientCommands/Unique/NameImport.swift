@@ -8,6 +8,34 @@ internal import LinuxSystem
 struct NameImport {
     private typealias Entry = NameTable.Entry
 
+    /// A name as it is compared. Unlike strings, forms are equal only if their bytes are.
+    private struct Form: Hashable {
+        let text: String
+
+        static func == (a: Self, b: Self) -> Bool { a.text.utf8.elementsEqual(b.text.utf8) }
+
+        func hash(into hasher: inout Hasher) {
+            var text = text
+            text.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
+        }
+    }
+
+    private struct Row {
+        let entry: Entry
+        /// Nil for a block, and for a claim that was not checked since the last change that concerns it.
+        var check: UniqueNames.Check?
+        /// Those of the check.
+        var forms: [Form] = []
+    }
+
+    /// Entries that follow each other in the table.
+    private struct Part {
+        var rest: NameTable
+        var rows: [Row] = []
+        var problems: [(entry: Entry, reason: String)] = []
+        var expired = 0
+    }
+
     /// The most that one request can look up.
     private static let entriesPerStep = 1_000
 
@@ -15,12 +43,12 @@ struct NameImport {
     private let isDryRun: Bool
     /// Whether names get back in that were claimed before the present rules. It needs the permission to change those.
     private var restores: Bool
-    /// Entries that collide with an earlier one of their step. They are checked again once that one has its result.
-    private var postponed: [Entry] = []
+    /// The rows that were read, and have no result yet.
+    private var waiting: [Row] = []
     /// The line of each name that is claimed, by its normalized form; in a dry run by all its forms.
-    private var lines: [[UInt8]: Int] = [:]
+    private var lines: [Form: Int] = [:]
     /// In a dry run: the owners of these lines.
-    private var owners: [Int: (form: [UInt8], owner: String)] = [:]
+    private var owners: [Int: (form: Form?, owner: String)] = [:]
     private(set) var claimed = 0
     /// Names that their owners had already.
     private(set) var known = 0
@@ -37,39 +65,80 @@ struct NameImport {
     var done: Int { claimed + known + blocks + expired + problems.count }
 
     /// Handles the next entries. Returns false if there were none.
+    ///
+    /// The entries after them are read and checked meanwhile, so that this process and the members work at the same time.
     mutating func advance(_ table: inout NameTable) async throws -> Bool {
-        var entries = postponed
-        postponed = []
-        let now = Self.now
-        while entries.count < Self.entriesPerStep, let entry = try table.next() {
-            if let reason = entry.defect {
-                problems.append((entry, reason))
-            } else if entry.expires ?? .max <= now {
-                expired += 1
-            } else {
-                entries.append(entry)
+        lines.reserveCapacity(table.count)
+        if waiting.isEmpty { take(try Self.read(Self.entriesPerStep, from: table), &table) }
+        let rows = try await Self.checked(Array(waiting.prefix(Self.entriesPerStep)), in: names)
+        waiting.removeFirst(rows.count)
+        let (room, rest, names) = (Self.entriesPerStep - waiting.count, table, names)
+        async let following = Self.readAndCheck(room, from: rest, in: names)
+        let others = rows.filter { $0.entry.kind != .claim }
+        let (collisions, forms) = try await claim(rows)
+        // A block would keep out a name that had an owner when it was made.
+        if collisions.isEmpty {
+            for (row, rejection) in zip(others, try await make(others.map(\.entry))) {
+                if let rejection { problems.append((row.entry, rejection)) } else { blocks += 1 }
             }
         }
-        let (claims, others) = (entries.filter { $0.kind == .claim }, entries.filter { $0.kind != .claim })
-        if !claims.isEmpty { try await claim(claims) }
-        // A block would keep out a name that had an owner when it was made.
-        guard postponed.isEmpty else {
-            postponed += others
-            return true
+        take(try await following, &table)
+        for place in waiting.indices where !others.isEmpty || !forms.isDisjoint(with: waiting[place].forms) {
+            waiting[place].check = nil
         }
-        for (entry, rejection) in zip(others, try await make(others)) {
-            if let rejection { problems.append((entry, rejection)) } else { blocks += 1 }
+        if !collisions.isEmpty { waiting.insert(contentsOf: collisions + others, at: 0) }
+        return !rows.isEmpty
+    }
+
+    private mutating func take(_ part: Part, _ table: inout NameTable) {
+        (table, waiting, expired) = (part.rest, waiting + part.rows, expired + part.expired)
+        problems += part.problems
+    }
+
+    private static func read(_ count: Int, from table: NameTable) throws(CommandError) -> Part {
+        var part = Part(rest: table)
+        let now = Self.now
+        while part.rows.count < count, let entry = try part.rest.next() {
+            if let reason = entry.defect {
+                part.problems.append((entry, reason))
+            } else if entry.expires ?? .max <= now {
+                part.expired += 1
+            } else {
+                part.rows.append(Row(entry: entry))
+            }
         }
-        return !entries.isEmpty
+        return part
+    }
+
+    private static func readAndCheck(_ count: Int, from table: NameTable, in names: UniqueNames) async throws -> Part {
+        var part = try read(count, from: table)
+        // After an error the step of these rows checks them itself.
+        part.rows = (try? await checked(part.rows, in: names)) ?? part.rows
+        return part
+    }
+
+    /// Adds the checks that claims lack.
+    private static func checked(_ rows: [Row], in names: UniqueNames) async throws(HoldfastError) -> [Row] {
+        let places = rows.indices.filter { rows[$0].check == nil && rows[$0].entry.kind == .claim }
+        guard !places.isEmpty else { return rows }
+        var rows = rows
+        for (place, check) in zip(places, try await names.check(places.map { rows[$0].entry.name })) {
+            (rows[place].check, rows[place].forms) = (check, check.forms.map(Form.init))
+        }
+        return rows
     }
 
     private static var now: Int64 { Int64(Clocks.realtime() / 1_000_000) }
 
-    private mutating func claim(_ entries: [Entry]) async throws {
-        var (free, forms) = ([(entry: Entry, forms: [[UInt8]])](), Set<[UInt8]>())
+    /// Returns the rows that collide with an earlier one, and must be checked again now that it has its result;
+    /// and the forms of the names that may have changed.
+    private mutating func claim(_ rows: [Row]) async throws -> (postponed: [Row], forms: Set<Form>) {
+        var (free, postponed) = ([(entry: Entry, forms: [Form])](), [Row]())
+        var (forms, repeatedForms) = (Set<Form>(minimumCapacity: rows.count), [Form]())
         var repeated: [(entry: Entry, confirms: Bool)] = []
-        for (entry, check) in zip(entries, try await names.check(entries.map(\.name))) {
-            let own = check.forms.map { Array($0.utf8) }
+        for row in rows {
+            guard let check = row.check else { continue }
+            let (entry, own) = (row.entry, row.forms)
             var obstacle: String { check.obstacle(for: entry.name, in: names.namespace) ?? "" }
             switch check.state {
             case .taken(let claim) where check.lookalike == nil && claim.owner.utf8.elementsEqual(entry.owner.utf8):
@@ -82,12 +151,13 @@ struct NameImport {
                     var entry = entry
                     entry.name = claim.value
                     repeated.append((entry, check.isTemporary && entry.expires == nil && entry.lease == nil))
+                    repeatedForms += own
                 } else {
                     known += 1
                 }
                 if let form = own.first, lines[form] == nil { lines[form] = entry.line }
             case .taken(let claim):
-                problems.append((entry, obstacle + (lines[Array(claim.normalized.utf8)].map { " (line \($0))" } ?? "")))
+                problems.append((entry, obstacle + (lines[Form(text: claim.normalized)].map { " (line \($0))" } ?? "")))
             case .unfit where !restores || own.isEmpty: problems.append((entry, obstacle))
             // Its former owner can claim a name in quarantine.
             case .blocked where isDryRun && check.blocked.formerOwner != entry.owner: problems.append((entry, obstacle))
@@ -98,7 +168,7 @@ struct NameImport {
                 } else if forms.isDisjoint(with: own) {
                     free.append((entry, own))
                 } else {
-                    postponed.append(entry)
+                    postponed.append(Row(entry: entry))
                 }
                 forms.formUnion(own)
             }
@@ -110,9 +180,11 @@ struct NameImport {
             } else {
                 claimed += 1
                 for form in forms.prefix(isDryRun ? .max : 1) { lines[form] = entry.line }
-                if isDryRun { owners[entry.line] = (forms.first ?? [], entry.owner) }
+                if isDryRun { owners[entry.line] = (forms.first, entry.owner) }
             }
         }
+        forms.formUnion(repeatedForms)
+        return (postponed, forms)
     }
 
     /// Names that their owners have already get a later end, or metadata that they lack.
