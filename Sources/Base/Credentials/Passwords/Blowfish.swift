@@ -55,16 +55,14 @@ struct Blowfish: ~Copyable {
     @inline(__always)
     func encrypt(_ left: inout UInt32, _ right: inout UInt32) {
         let boxes = words + Self.roundKeyCount
-        var (l, r) = (left, right)
-        var round = 0
-        while round < 16 {
-            l ^= words[round]
-            r ^= Self.mix(l, boxes)
-            r ^= words[round &+ 1]
-            l ^= Self.mix(r, boxes)
-            round &+= 2
+        // Each round waits for the one before. So its key is added a round earlier, while the boxes are read.
+        var (current, keyed) = (left ^ words[0], right ^ words[1])
+        var round = 2
+        while round < Self.roundKeyCount {
+            (current, keyed) = (keyed ^ Self.mix(current, boxes), current ^ words[round])
+            round &+= 1
         }
-        (left, right) = (r ^ words[17], l ^ words[16])
+        (left, right) = (keyed, current)
     }
 
     @inline(__always)
