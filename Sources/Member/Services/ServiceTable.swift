@@ -50,6 +50,7 @@ public final class ServiceTable {
     let auth: AuthService
     let watch: WatchService
     let lease: LeaseService
+    let maintenance: MaintenanceService
     let etcdLocks: EtcdLocksService
     let quotas: QuotasService
     let fencedLocks: FencedLocksService
@@ -75,6 +76,7 @@ public final class ServiceTable {
         auth = Self.find(in: all)
         watch = Self.find(in: all)
         lease = Self.find(in: all)
+        maintenance = Self.find(in: all)
         etcdLocks = Self.find(in: all)
         quotas = Self.find(in: all)
         fencedLocks = Self.find(in: all)

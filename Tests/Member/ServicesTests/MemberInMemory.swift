@@ -155,9 +155,16 @@ final class MemberInMemory {
             finishDiskOperations()
             let isIdle = stepInputs().isEmpty
             host.endTurn()
-            if isIdle { return }
+            if isIdle { return finishBackups() }
         }
         Issue.record("the member does not become idle")
+    }
+
+    /// Backups are built on another thread.
+    private func finishBackups() {
+        while let thread = host.services.maintenance.backupThread, thread.outstanding > 0 {
+            #expect(throws: Never.self) { try host.loop.turn(waitingAtMost: .milliseconds(100)) }
+        }
     }
 
     /// Performs the outstanding disk operations. The replica learns of it in the next step.

@@ -1,8 +1,10 @@
 import Coordination
 import EtcdAPI
 import GRPC
+import MVCC
 import Protobuf
 import Raft
+import Reactor
 import Replica
 import Testing
 
@@ -77,6 +79,16 @@ import Testing
         let further = try member.request(.snapshot, SnapshotRequest())
         member.settle()
         #expect(further.status == .resourceExhausted)
+    }
+
+    @Test func `a backup is built beside the loop, from the state at its start`() throws {
+        try member.apply(.put(PutOperation(key: key, value: [UInt8](repeating: 7, count: 1 << 20))))
+        let call = try member.request(.snapshot, SnapshotRequest())
+        member.stepInputs()
+        #expect(call.responses.isEmpty && member.host.services.maintenance.backupThread?.outstanding == 1)
+        try member.apply(.deleteRange(DeleteRangeOperation(KeyRange(key: key))))
+        let bytes = try call.responses.map { try SnapshotResponse(decoding: $0).blob.count }
+        #expect(call.status == .ok && bytes.reduce(0, +) > 1 << 20 && bytes.last == 32)
     }
 
     @Test("a cancelled write is applied only if it had been proposed, and gets no response", arguments: [false, true])

@@ -34,6 +34,9 @@ public struct EtcdSnapshotWriter: Sendable {
         records = SnapshotRecords(state, clusterID: clusterID)
     }
 
+    /// Whether the hash has been returned.
+    public var hasEnded: Bool { if case .ended = phase { true } else { false } }
+
     /// Continues the preparation, or returns the next piece of `bytesMax` bytes. Only the last piece before the hash can be shorter.
     public mutating func next(bytesMax: Int) -> BackupWriter.Step {
         switch phase {

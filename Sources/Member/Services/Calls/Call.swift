@@ -179,6 +179,9 @@ public struct Call: Hashable {
     /// Resumes a ``ResponseStream`` that waited for data.
     func wake() { connection.wake(id) }
 
+    /// The same for the stream itself, which its connection owns.
+    var waker: () -> Void { { [weak connection, id] in connection?.wake(id) } }
+
     /// Ends a call with a ``ResponseStream`` early.
     func failStream(_ error: RequestError) { connection.endStream(id, error) }
 

@@ -99,6 +99,7 @@ public final class ServiceHost {
     /// Ends the threads of the services.
     public func stop() {
         services.auth.passwordThread?.stop()
+        services.maintenance.backupThread?.stop()
         services.partitions.loads.stop()
     }
 

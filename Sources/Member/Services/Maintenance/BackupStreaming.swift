@@ -1,39 +1,92 @@
+internal import Bytes
 internal import Coordination
 internal import EtcdAPI
 internal import EtcdFiles
 internal import Protobuf
+internal import Reactor
+internal import Replica
 internal import ServerConfiguration
+internal import Synchronization
 
 /// Sends a backup to a client: in pieces of 32 KiB as etcd does, and the hash in its own message.
-public struct BackupStreaming: ResponseStream {
-    static let pieceBytes = 32 << 10
+///
+/// A thread builds the messages, at most two jobs ahead of the client. The loop only passes them on.
+public final class BackupStreaming: ResponseStream {
+    /// The steps of the writer in one job. They limit what the loop sends in one turn, and how long other backups wait for the thread.
+    static let stepsPerJob = 8
 
-    private var writer: EtcdSnapshotWriter
-    private var hasBody = false
-    public private(set) var isFinished = false
-    public private(set) var idleReason = StreamIdleReason.working
+    private let builder: BackupBuilder
+    private let steps: Int
+    private let thread: WorkerThread
+    private let wake: () -> Void
     /// Returns the error once the caller may no longer have the backup.
     private let denial: () -> RequestError?
+    private var ready = Queue<[UInt8]>()
+    private var isBuilding = false
+    private var isComplete = false
+    /// Whether the last call of ``next()`` found no message.
+    private var isWaiting = false
+
+    public private(set) var idleReason = StreamIdleReason.waiting
+    public var isFinished: Bool { isComplete && ready.isEmpty }
     public var keepsState: Bool { true }
 
-    init(_ state: CoordinationState, clusterID: UInt64, denial: @escaping () -> RequestError? = { nil }) {
-        (writer, self.denial) = (EtcdSnapshotWriter(state, clusterID: clusterID), denial)
+    init(for call: Call, of member: ServiceHost, on thread: WorkerThread, denial: @escaping () -> RequestError?) {
+        builder = BackupBuilder(EtcdSnapshotWriter(member.node.state, clusterID: member.clusterID))
+        (steps, self.thread, wake, self.denial) = (member.slice(Self.stepsPerJob), thread, call.waker, denial)
     }
 
-    public mutating func next() -> [UInt8]? {
+    public func next() -> [UInt8]? {
         if let error = denial() {
             idleReason = .rejected(error)
             return nil
         }
-        switch writer.next(bytesMax: Self.pieceBytes) {
-        case .counting, .ended: return nil
-        case .piece(let bytes, let remaining):
-            // The piece after which nothing remains is followed by the hash.
-            isFinished = hasBody
-            hasBody = remaining == 0
-            return SnapshotResponse(
-                remainingBytes: UInt64(remaining), blob: bytes, version: EtcdCompatibility.version
-            ).encoded()
+        let message = ready.popFirst()
+        isWaiting = message == nil
+        buildMore()
+        return message
+    }
+
+    private func buildMore() {
+        guard !isBuilding, !isComplete, ready.count <= steps else { return }
+        isBuilding = true
+        thread.submit({ [builder, steps] in builder.build(steps: steps) }, then: { [weak self] in self?.take($0) })
+    }
+
+    private func take(_ part: BackupBuilder.Part) {
+        (isBuilding, isComplete) = (false, part.isLast)
+        for message in part.messages { ready.append(message) }
+        buildMore()
+        guard isWaiting else { return }
+        isWaiting = false
+        wake()
+    }
+}
+
+/// Encodes the messages of one backup, on any thread.
+private final class BackupBuilder: Sendable {
+    struct Part {
+        var messages: [[UInt8]] = []
+        var isLast = false
+    }
+
+    private static let pieceBytes = 32 << 10
+
+    private let writer: Mutex<EtcdSnapshotWriter>
+
+    init(_ writer: EtcdSnapshotWriter) { self.writer = Mutex(writer) }
+
+    func build(steps: Int) -> Part {
+        writer.withLock { writer in
+            var part = Part()
+            for _ in 0..<steps {
+                guard case .piece(let bytes, let remaining) = writer.next(bytesMax: Self.pieceBytes) else { continue }
+                let response = SnapshotResponse(
+                    remainingBytes: UInt64(remaining), blob: bytes, version: EtcdCompatibility.version)
+                part.messages.append(response.encoded())
+            }
+            part.isLast = writer.hasEnded
+            return part
         }
     }
 }

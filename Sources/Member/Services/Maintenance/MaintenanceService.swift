@@ -19,6 +19,8 @@ final class MaintenanceService: Service {
     unowned let member: ServiceHost
     var hashings: [Hashing] = []
     var defragmentations = Defragmentations()
+    /// Builds the backups of clients; nil before the first.
+    private(set) var backupThread: WorkerThread?
 
     init(_ member: ServiceHost) { self.member = member }
 
@@ -126,7 +128,6 @@ extension MaintenanceService {
     }
 
     private func sendOwnState(_ call: Call) throws(RequestError) {
-        let state = member.node.state
         if member.condition.unmet.contains(.intactData), call.number(of: Self.ignoresAlarmField) != 1 {
             throw RequestError(
                 .dataLoss,
@@ -139,8 +140,14 @@ extension MaintenanceService {
                 "holdfast: this member already sends its maximum of \(Self.backupsMax) snapshots; retry later", .wait)
         }
         let caller = try member.caller(of: call)
+        if backupThread == nil {
+            backupThread = try? WorkerThread(name: "backup-stream", hasLowPriority: true, for: member.loop)
+        }
+        guard let backupThread else {
+            throw RequestError(.unavailable, "holdfast: cannot start the thread that builds backups")
+        }
         call.stream(
-            BackupStreaming(state, clusterID: member.clusterID) { [unowned member] in
+            BackupStreaming(for: call, of: member, on: backupThread) { [unowned member] in
                 let auth = member.node.state.auth
                 return auth.loginError(of: caller)
                     ?? auth.adminError(caller.map(auth.principal)).map { RequestError($0) }
