@@ -43,6 +43,8 @@ public enum Feature: CaseIterable, Sendable {
     case longMarks
     /// Followers tell each other that they miss the leader. Earlier releases cannot read that.
     case earlySuspicion
+    /// A follower tells the leader that it has no clients, and then gets fewer messages. Earlier releases cannot read that.
+    case idleFollowers
     /// Logins and request IDs belong to one life of a user, and certificates can be revoked: `AccessRecord`. The audit log records changes
     /// of access, and a mirror uses the users of its first site at once.
     case accessRecord
@@ -53,7 +55,7 @@ public enum Feature: CaseIterable, Sendable {
         switch self {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
             .keyCommands, .requestIDsByText, .longMarks, .revisionTimes, .erasure,
-            .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion,
+            .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion, .idleFollowers,
             .newCopyBesideOld, .defaultRetention, .accessRecord:
             7
         }

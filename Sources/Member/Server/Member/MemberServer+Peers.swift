@@ -11,8 +11,10 @@ internal import Services
 
 /// The connections to the other members.
 extension MemberServer {
-    /// The only kind of frame that replicas exchange. The first byte of its content identifies the message.
+    /// A message of a replica. The first byte of its content identifies the message.
     static let replicaFrame = FrameKind(rawValue: 16)
+    /// The same for an acknowledgement of a member at which nothing waits: see ``DelayedCommits``.
+    private static let idleReplicaFrame = FrameKind(rawValue: 22)
     /// A report of the load of partitions.
     private static let loadFrame = FrameKind(rawValue: 20)
     /// The ID of the Raft group. This release runs only one.
@@ -136,9 +138,19 @@ extension MemberServer {
     }
 
     func send(_ envelope: PeerEnvelope) {
-        links.send(kind: Self.replicaFrame, group: Self.group, to: envelope.to, envelope.message.precedence) {
+        if let earlier = delayedCommits.sending(envelope) { send(earlier) }
+        let kind = isIdleAcknowledgement(envelope.message) ? Self.idleReplicaFrame : Self.replicaFrame
+        links.send(kind: kind, group: Self.group, to: envelope.to, envelope.message.precedence) {
             envelope.message.encode(into: &$0)
         }
+    }
+
+    /// Any connection of a client counts, also one without a call: its next read may be serializable.
+    private func isIdleAcknowledgement(_ message: PeerMessage) -> Bool {
+        guard sessions.grpc.isEmpty, case .raft(let raft) = message, case .appendAccepted = raft.body else {
+            return false
+        }
+        return host.node.requestsPending == 0 && host.node.state.allows(.idleFollowers)
     }
 
     func sendToPeers(loadReport: UnsafeRawBufferPointer) {
@@ -204,12 +216,15 @@ extension MemberServer: PeerLinksHandler {
         }
         if kind == Self.suspicionFrame { return takeSuspicion(bytes, from: sender.member) }
         if kind == Self.loadFrame { return host.take(loadReport: bytes) }
-        guard kind == Self.replicaFrame, group == Self.group, let message = PeerMessage(decoding: bytes) else {
+        let isIdle = kind == Self.idleReplicaFrame
+        guard isIdle || kind == Self.replicaFrame, group == Self.group, let message = PeerMessage(decoding: bytes)
+        else {
             log.warn(
                 "ignored a message from a peer that this release cannot read",
                 ["peer": .identifier(sender.member.rawValue)])
             return
         }
+        if let commit = delayedCommits.received(from: sender.member, isIdle: isIdle) { commitIndexes.append(commit) }
         if let backups, case .raft(let raft) = message, case .installSnapshot(let chunk, _) = raft.body,
             !backups.admitsSnapshotChunk(isLast: chunk.isLast)
         {

@@ -43,9 +43,18 @@ extension MemberServer {
 
     /// Connections are written in the order of their first output. So responses leave before messages that only report the commit index.
     private func sendCommitIndexes() {
-        guard !commitIndexes.isEmpty else { return }
-        for envelope in commitIndexes { send(envelope) }
-        commitIndexes.removeAll(keepingCapacity: true)
+        if !commitIndexes.isEmpty {
+            for envelope in commitIndexes { send(envelope) }
+            commitIndexes.removeAll(keepingCapacity: true)
+        }
+        if delayedCommits.isEmpty {
+            if let timer = commitTimer.take() { loop.cancel(timer) }
+        } else if commitTimer == nil {
+            commitTimer = loop.schedule(after: DelayedCommits.delay) { [unowned self] in
+                commitTimer = nil
+                commitIndexes += delayedCommits.takeAll()
+            }
+        }
     }
 
     /// Steps the replica at once. Input from sockets, disk and timers goes through the host's queue instead.
@@ -57,12 +66,15 @@ extension MemberServer {
         let (began, applied) = (Clocks.monotonic(), host.node.appliedIndex)
         let effects = host.step(input, now: now, boottime: boottime)
         recordStep(input, began: began, applied: applied)
-        carryOut(effects)
+        // The heartbeats of a tick leave on time, and so do the last messages of a leader.
+        let mayDelay = if case .tick = input { false } else { !effects.send.isEmpty && host.node.raft.facts.isLeader }
+        carryOut(effects, mayDelayCommits: mayDelay)
     }
 
-    private func carryOut(_ effects: Replica.Effects) {
+    private func carryOut(_ effects: Replica.Effects, mayDelayCommits: Bool) {
         if !effects.disk.isEmpty { disk.submit(effects.disk) }
         for envelope in effects.send {
+            if mayDelayCommits, delayedCommits.delay(envelope) { continue }
             if !effects.results.isEmpty, envelope.isCommitIndex {
                 commitIndexes.append(envelope)
             } else {
@@ -223,12 +235,5 @@ extension MemberServer {
             process.stop(MemberExit(failure, member: id, directory: process.folder))
         case .closed: process.stop(exitWhenClosed)
         }
-    }
-}
-
-extension PeerEnvelope {
-    fileprivate var isCommitIndex: Bool {
-        guard case .raft(let message) = message, case .heartbeat(_, _, round: 0) = message.body else { return false }
-        return true
     }
 }

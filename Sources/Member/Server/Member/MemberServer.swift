@@ -33,6 +33,8 @@ final class MemberServer {
 
     /// Messages that are sent after this turn's responses.
     var commitIndexes: [PeerEnvelope] = []
+    var delayedCommits = DelayedCommits()
+    var commitTimer: TimerID?
     /// The time of day less the monotonic clock, as the replica knows it.
     var timeOfDayOffset: UInt64?
     /// The exit status of the process once the log is closed.

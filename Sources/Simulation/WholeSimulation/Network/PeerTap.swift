@@ -29,7 +29,7 @@ final class PeerTap: StreamTap {
                 switch item {
                 case .preface: items.append((Preface.byteCount, nil))
                 case .frame(let header, let payload):
-                    let message = header.kind.rawValue == 16 ? PeerMessage(decoding: payload) : nil
+                    let message = [16, 22].contains(header.kind.rawValue) ? PeerMessage(decoding: payload) : nil
                     items.append((FrameHeader.byteCount + payload.count, message))
                 }
                 return true
