@@ -16,6 +16,8 @@ public struct EventPoll: ~Copyable {
         public static let error = Events(rawValue: UInt32(CLINUX_ERROR))
         /// Both directions are closed. Always reported, even if not requested.
         public static let hangup = Events(rawValue: UInt32(CLINUX_HANGUP))
+        /// EPOLLET, for an ``EventCounter``: each ring is reported once, so the counter need not be reset.
+        public static let edgeTriggered = Events(rawValue: 1 << 31)
     }
 
     private let descriptor: FileDescriptor

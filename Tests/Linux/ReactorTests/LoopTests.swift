@@ -193,6 +193,22 @@ import TimeTestKit
         #expect(loop.statistics.turns >= 1)
     }
 
+    @Test func `each post wakes the loop for one turn only`() throws {
+        let loop = try EventLoop()
+        let ran = Atomic(0)
+        for count in 1...3 {
+            loop.handle.post { ran.add(1, ordering: .relaxed) }
+            try loop.turn()
+            // This turn would not wait for the timer if the wakeup were reported again.
+            var isDue = false
+            loop.schedule(after: .milliseconds(2)) { isDue = true }
+            let turns = loop.statistics.turns
+            while !isDue { try loop.turn() }
+            let posts = ran.load(ordering: .relaxed)
+            #expect(posts == count && loop.statistics.turns - turns < 10)
+        }
+    }
+
     @Test("a worker runs what it is given in order and returns results on the loop's thread")
     func worker() throws {
         let loop = try EventLoop()

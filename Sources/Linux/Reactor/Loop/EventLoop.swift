@@ -58,7 +58,9 @@ public final class EventLoop {
         poll = try EventPoll(eventsMax: limits.eventsPerTurnMax)
         now = clock.read()
         readBuffer = .allocate(byteCount: limits.readBytesMax, alignment: 16)
-        _ = try handle.withRawBell { (raw) throws(SystemError) in try register(raw, .readable, .bell) }
+        _ = try handle.withRawBell { (raw) throws(SystemError) in
+            try register(raw, [.readable, .edgeTriggered], .bell)
+        }
     }
 
     deinit {

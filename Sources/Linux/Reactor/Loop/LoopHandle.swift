@@ -32,10 +32,9 @@ public final class LoopHandle: Sendable {
 
     func releaseThread() { threadID.store(0, ordering: .relaxed) }
 
-    /// Returns all closures posted since the last call and resets the wakeup.
+    /// Returns all closures posted since the last call.
     func takePosted() -> [@Sendable () -> Void] {
-        bell.take()
-        return posted.withLock { posted in
+        posted.withLock { posted in
             var taken: [@Sendable () -> Void] = []
             swap(&taken, &posted)
             return taken

@@ -160,6 +160,7 @@ extension Kernel {
             let interest = interests[(first + place) % interests.count]
             let ready = interest.ready
             guard !ready.isEmpty else { continue }
+            if interest.events.contains(.edgeTriggered) { (interest.descriptor as? WakeCounter)?.isSet = false }
             clinux_epoll_set_event(
                 UnsafeMutableRawPointer(bitPattern: events), Int32(count), ready.rawValue, interest.data)
             count += 1
