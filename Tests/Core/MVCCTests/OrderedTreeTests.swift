@@ -91,6 +91,11 @@ import Testing
                 let end = inclusive && model.contains(probe) ? before + 1 : before
                 #expect(found == entries[..<end].suffix(70).reversed())
             }
+            for prefix in [probe.key, Array(probe.key.dropLast()), Array(probe.key.prefix(2))] {
+                // The keys with a prefix are adjacent, and the probe would be among them.
+                let exists = entries[max(before - 1, 0)...].prefix(2).contains { $0.key.starts(with: prefix) }
+                #expect(prefix.withUnsafeBytes { tree.hasKey(withPrefix: $0) } == exists)
+            }
             let cursor = TreeCursor(tree, at: probe.key)
             #expect(cursor.isAtEnd == (before == entries.count))
             if !cursor.isAtEnd { #expect(cursor.key == entries[before].key) }

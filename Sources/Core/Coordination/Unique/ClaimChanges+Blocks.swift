@@ -70,7 +70,7 @@ extension ClaimChanges {
         let forms = NameForms(value: name.value, lookalikes: lookalikes)
         let found = forms.blocks(
             in: name.namespace, policy, at: registry.time, read: { self[$0]?.value },
-            hasPrefix: { count(.prefix($0)) > 0 })
+            hasPrefix: { hasBlock(withPrefix: $0) })
         guard let found else {
             throw RegistryError(.quarantined, "\(name) resembles too many names that are blocked or in quarantine")
         }

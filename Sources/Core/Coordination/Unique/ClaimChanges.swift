@@ -21,6 +21,7 @@ struct ClaimChanges {
     /// The indexes of keys in ``changes``, once there are too many for a linear search.
     private var places: [[UInt8]: Int] = [:]
     private static let changesWithoutPlaces = 12
+    private var hasChangedBlocks = false
 
     init(_ registry: RegistryView) {
         self.registry = registry
@@ -30,7 +31,10 @@ struct ClaimChanges {
 
     subscript(key: [UInt8]) -> Kept? {
         mutating get { changes[place(of: key)].kept }
-        set { changes[place(of: key)].kept = newValue }
+        set {
+            changes[place(of: key)].kept = newValue
+            if ClaimName.isBlockKey(key) { hasChangedBlocks = true }
+        }
     }
 
     /// The index of a key in ``changes``. Each key is read from the store only once.
@@ -56,11 +60,18 @@ struct ClaimChanges {
 
     /// The operations that make the changes in the store.
     var operations: [MVCC.Operation] {
-        changes.compactMap { change in
-            guard change.kept != change.stored else { return nil }
-            guard let kept = change.kept else { return .deleteRange(DeleteRangeOperation(KeyRange(key: change.key))) }
-            return .put(PutOperation(key: change.key, value: kept.value, lease: kept.lease))
+        var operations: [MVCC.Operation] = []
+        // With room for the record in the journal.
+        operations.reserveCapacity(changes.count + 2)
+        for place in changes.indices where changes[place].kept != changes[place].stored {
+            let key = changes[place].key
+            if let kept = changes[place].kept {
+                operations.append(.put(PutOperation(key: key, value: kept.value, lease: kept.lease)))
+            } else {
+                operations.append(.deleteRange(DeleteRangeOperation(KeyRange(key: key))))
+            }
         }
+        return operations
     }
 
     /// Whether something was created that ends by itself.
@@ -74,6 +85,11 @@ struct ClaimChanges {
             guard change.kept == nil || change.stored == nil, range.contains(change.key) else { return count }
             return count + (change.kept == nil ? 0 : 1) - (change.stored == nil ? 0 : 1)
         }
+    }
+
+    /// Whether the key of a block begins with these bytes, including the changes.
+    func hasBlock(withPrefix prefix: [UInt8]) -> Bool {
+        hasChangedBlocks ? count(.prefix(prefix)) > 0 : registry.store.hasKey(withPrefix: prefix)
     }
 
     /// How many of these keys, which the store has, were changed.

@@ -11,7 +11,7 @@ extension ClaimName {
     public static func isHidden(_ form: [UInt8]) -> Bool { form.first == hiddenMark }
 
     /// The prefix of the keys of a namespace's hidden blocks.
-    public static func hiddenBlocks(in namespace: [UInt8]) -> [UInt8] { blocks(in: namespace) + [hiddenMark] }
+    public static func hiddenBlocks(in namespace: [UInt8]) -> [UInt8] { ClaimName(namespace, [hiddenMark]).blockKey }
 
     /// The mark, and 128 bits of the SHA-256 hash of namespace and value as letters: an owner has no zero byte.
     public var hidden: ClaimName {

@@ -46,20 +46,23 @@ extension ClaimName {
     static let root = SystemKeyspace.prefix + Array("unique/".utf8)
 
     private static func key(_ kind: UInt8, _ namespace: [UInt8], _ rest: [UInt8]) -> [UInt8] {
-        var key = Self.key(kind, namespace, bytesMore: rest.count + 1)
-        key.append(UInt8(ascii: "/"))
-        key += rest
-        return key
+        [UInt8](atMost: root.count + 3 + namespace.count + rest.count) { key in
+            write(kind, namespace, to: &key)
+            key.write(UInt8(ascii: "/"))
+            key.write(rest)
+        }
     }
 
-    private static func key(_ kind: UInt8, _ name: [UInt8], bytesMore: Int = 0) -> [UInt8] {
-        var key: [UInt8] = []
-        key.reserveCapacity(root.count + 2 + name.count + bytesMore)
-        key += root
-        key.append(kind)
-        key.append(UInt8(ascii: "/"))
-        key += name
-        return key
+    private static func key(_ kind: UInt8, _ name: [UInt8]) -> [UInt8] {
+        [UInt8](atMost: root.count + 2 + name.count) { write(kind, name, to: &$0) }
+    }
+
+    @inline(__always)
+    private static func write(_ kind: UInt8, _ name: [UInt8], to key: inout ByteWriter) {
+        key.write(root)
+        key.write(kind)
+        key.write(UInt8(ascii: "/"))
+        key.write(name)
     }
 
     /// The key that stores the owner of the value.
@@ -73,6 +76,10 @@ extension ClaimName {
 
     /// The key that stores the block of the value.
     public var blockKey: [UInt8] { Self.key(UInt8(ascii: "b"), namespace, value) }
+
+    static func isBlockKey(_ key: [UInt8]) -> Bool {
+        key.count > root.count && key[root.count] == UInt8(ascii: "b") && key.begins(with: root)
+    }
 
     /// The key that stores the value of the claim which has this one as a look-alike form.
     public var lookalikeKey: [UInt8] { Self.key(UInt8(ascii: "k"), namespace, value) }
@@ -150,7 +157,7 @@ extension ClaimName {
 
     /// Nil if the key is not the index key of an end.
     static func namespace(ofDueKey key: [UInt8]) -> [UInt8]? {
-        key.starts(with: dueKeys) ? Array(key.dropFirst(dueKeys.count).prefix { $0 != UInt8(ascii: "/") }) : nil
+        key.begins(with: dueKeys) ? Array(key.dropFirst(dueKeys.count).prefix { $0 != UInt8(ascii: "/") }) : nil
     }
 
     /// The value of the claim or block in a key of ``due(_:in:by:)``.

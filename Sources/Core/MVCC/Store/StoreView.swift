@@ -99,13 +99,26 @@ public struct StoreView: Sendable {
     /// The current number of keys in a range, in logarithmic time.
     public func count(_ range: KeyRange) -> Int {
         countSteps(EntryBudget.lookup)
-        return self[keyspaceOf: range.key].count(range)
+        return live(of: range.key).count(range)
+    }
+
+    /// Whether a key begins with these bytes, in one search. Only the keyspace of the prefix counts.
+    public func hasKey(withPrefix prefix: [UInt8]) -> Bool {
+        countSteps(EntryBudget.lookup)
+        return prefix.withUnsafeBytes { live(of: prefix).hasKey(withPrefix: $0) }
+    }
+
+    // These access the fields directly, to avoid a copy of the keyspace.
+    private func live(of key: [UInt8]) -> OrderedTree { SystemKeyspace.contains(key) ? system.live : users.live }
+
+    private func versions(of key: [UInt8]) -> VersionLog {
+        SystemKeyspace.contains(key) ? system.versions : users.versions
     }
 
     /// Calls `goesOn` with each key of a range and its value, in order, until it returns false. Copies no keys.
     public func scan(_ range: KeyRange, _ goesOn: (_ key: UnsafeRawBufferPointer, _ value: [UInt8]) -> Bool) {
-        let versions = self[keyspaceOf: range.key].versions
-        var cursor = TreeCursor(self[keyspaceOf: range.key].live, at: range.key)
+        let versions = versions(of: range.key)
+        var cursor = TreeCursor(live(of: range.key), at: range.key)
         countSteps(EntryBudget.lookup)
         while !cursor.isBehind(range), cursor.withKey({ goesOn($0, scanned(versions.newest(cursor.id).value)) }) {
             cursor.advance()
@@ -116,10 +129,10 @@ public struct StoreView: Sendable {
     public func scanBackwards(
         from key: [UInt8], _ goesOn: (_ key: UnsafeRawBufferPointer, _ value: [UInt8]) -> Bool
     ) {
-        let versions = self[keyspaceOf: key].versions
+        let versions = versions(of: key)
         countSteps(EntryBudget.lookup)
         key.withUnsafeBytes { bytes in
-            self[keyspaceOf: key].live.scanBackwards(from: bytes, inclusive: true) {
+            live(of: key).scanBackwards(from: bytes, inclusive: true) {
                 goesOn($0, scanned(versions.newest($1).value))
             }
         }

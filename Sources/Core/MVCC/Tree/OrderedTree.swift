@@ -54,6 +54,23 @@ struct OrderedTree: Sendable {
         return (left, left.keyCount - 1)
     }
 
+    func hasKey(withPrefix prefix: UnsafeRawBufferPointer) -> Bool {
+        var node = root
+        var after: Node?
+        while !node.isLeaf {
+            let child = node.child(for: prefix)
+            if child + 1 < node.children.count { after = node.children[child + 1] }
+            node = node.children[child]
+        }
+        var index = node.search(prefix).index
+        if index == node.keyCount {
+            guard let after else { return false }
+            (node, index) = (after, 0)
+            while !node.isLeaf { node = node.children[0] }
+        }
+        return node.withKey(index) { $0.begins(with: prefix) }
+    }
+
     /// The number of keys before `key`.
     func rank(_ key: UnsafeRawBufferPointer) -> Int {
         var node = root

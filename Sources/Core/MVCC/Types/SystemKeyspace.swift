@@ -13,17 +13,6 @@ public enum SystemKeyspace {
     @inlinable
     public static func contains(_ key: [UInt8]) -> Bool {
         guard let first = key.first, first == 0 else { return false }
-        return isBeginning(of: key)
-    }
-
-    /// `starts(with:)` compares one byte at a time, which is too slow for a check that runs several times for each change.
-    @usableFromInline
-    static func isBeginning(of key: [UInt8]) -> Bool {
-        key.withUnsafeBytes { key in
-            prefix.withUnsafeBytes { prefix in
-                key.count >= prefix.count
-                    && compareBytes(UnsafeRawBufferPointer(rebasing: key[..<prefix.count]), prefix) == 0
-            }
-        }
+        return key.begins(with: prefix)
     }
 }

@@ -21,3 +21,16 @@ func compareBytes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> I
     }
     return a.count &- b.count
 }
+
+/// `starts(with:)` compares one byte at a time, which is too slow for checks that run several times for each change.
+extension UnsafeRawBufferPointer {
+    public func begins(with prefix: UnsafeRawBufferPointer) -> Bool {
+        count >= prefix.count && compareBytes(UnsafeRawBufferPointer(rebasing: self[..<prefix.count]), prefix) == 0
+    }
+}
+
+extension [UInt8] {
+    public func begins(with prefix: [UInt8]) -> Bool {
+        withUnsafeBytes { bytes in prefix.withUnsafeBytes { bytes.begins(with: $0) } }
+    }
+}

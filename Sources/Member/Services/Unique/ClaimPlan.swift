@@ -52,8 +52,9 @@ extension UniqueNamespace {
     /// The value as the policy compares it. With `admitted`, a value that the policy lets no client claim is rejected.
     func forms(of value: String, in namespace: String, admitted: Bool) throws(RegistryError) -> NameForms {
         do throws(NamingPolicy.Failure) {
-            let forms = try policy.forms(of: Array(value.utf8))
-            if admitted { try policy.admit(Array(value.utf8), as: forms) }
+            let written = Array(value.utf8)
+            let forms = try policy.forms(of: written)
+            if admitted { try policy.admit(written, as: forms) }
             return forms
         } catch {
             throw RegistryError(.policyRejected, "\(namespace)/\(value) \(error.reason)")
