@@ -23,7 +23,7 @@ public struct Deadline: Hashable, Comparable, Sendable {
     /// The deadline that a put of a registry's key may set.
     init?(of keyValue: KeyValue) {
         let key = keyValue.key
-        if key.starts(with: FencedLockQueue.delays) {
+        if key.begins(with: FencedLockQueue.delays) {
             self.init(.delays, Array(key.dropFirst(FencedLockQueue.delays.count)))
         } else if key.last == UInt8(ascii: "s"), let topic = Topic(ofKey: key), key == topic.recordKey {
             self.init(.messages, topic.name)
@@ -31,7 +31,7 @@ public struct Deadline: Hashable, Comparable, Sendable {
             self.init(.names, namespace)
         } else if key == Recovery.key {
             self.init(.recovery)
-        } else if key.starts(with: Sweep.root) {
+        } else if key.begins(with: Sweep.root) {
             self.init(.sweep, Array(key.dropFirst(Sweep.root.count)))
         } else {
             return nil

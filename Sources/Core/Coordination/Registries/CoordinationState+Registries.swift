@@ -138,13 +138,15 @@ extension RegistryCommand {
 
     /// A registry's decision, including its record in the registry journal.
     fileprivate func decision(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
-        let decision = decide(in: registry, hasTransaction: hasTransaction)
+        var decision = decide(in: registry, hasTransaction: hasTransaction)
         if hasTransaction, case .done = decision, case .topic(.commit(let commit)) = self,
             let error = commit.repetitionError(in: registry)
         {
             return .rejected(error)
         }
         guard isAudited, case .done(var changes, let result) = decision, !changes.isEmpty else { return decision }
+        // Otherwise the record would be appended to a copy.
+        decision = .done([], result)
         registry.audit(subject, &changes)
         return .done(changes, result)
     }

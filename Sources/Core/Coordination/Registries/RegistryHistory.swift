@@ -24,7 +24,7 @@ struct RegistryHistory: Hashable, Sendable {
         for index in changed.indices where SystemKeyspace.contains(changed[index].current.key) {
             changes &+= 1
             bytes &+= UInt64(changed[index].previous?.value.count ?? 0)
-            if changed[index].current.key.starts(with: HiddenKeys.records) { countSweep(changed[index]) }
+            if changed[index].current.key.begins(with: HiddenKeys.records) { countSweep(changed[index]) }
         }
     }
 

@@ -62,11 +62,7 @@ public struct Topic: Hashable, Sendable {
     /// All keys of the topic.
     public var keys: KeyRange { KeyRange(key: Self.all.key + name + [0], end: Self.all.key + name + [1]) }
 
-    public func key(of offset: Int64) -> [UInt8] {
-        var key = messagesKey
-        key.appendBigEndian(offset)
-        return key
-    }
+    public func key(of offset: Int64) -> [UInt8] { part("m", offset: offset) }
 
     public func key(ofConsumer consumer: [UInt8]) -> [UInt8] { part("c") + consumer }
 
@@ -114,13 +110,13 @@ public struct Topic: Hashable, Sendable {
         return topics
     }
 
-    private func part(_ part: Unicode.Scalar) -> [UInt8] {
-        var key: [UInt8] = []
-        key.reserveCapacity(Self.all.key.count + name.count + 10)
-        key += Self.all.key
-        key += name
-        key.append(0)
-        key.append(UInt8(ascii: part))
-        return key
+    private func part(_ part: Unicode.Scalar, offset: Int64? = nil) -> [UInt8] {
+        [UInt8](atMost: Self.all.key.count + name.count + 10) { key in
+            key.write(Self.all.key)
+            key.write(name)
+            key.write(0 as UInt8)
+            key.write(UInt8(ascii: part))
+            if let offset { key.writeBigEndian(offset) }
+        }
     }
 }

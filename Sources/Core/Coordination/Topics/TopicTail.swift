@@ -7,15 +7,20 @@ struct TopicTail {
 
     /// Nil if the topic does not exist.
     init?(of topic: Topic, in store: StoreView) {
-        let (key, messages) = (topic.recordKey, topic.messagesKey)
+        let key = topic.recordKey
         var record = topic == .audit ? TopicRecord(TopicLimits.auditRetention, first: 1) : nil
         var end: TopicEnd?
         store.scanBackwards(from: key) { found, value in
-            if found.starts(with: key) {
+            // The keys of a topic differ from the last byte of the record's key on.
+            let isOfTopic = key.withUnsafeBytes { found.begins(with: UnsafeRawBufferPointer(rebasing: $0.dropLast())) }
+            guard isOfTopic, found.count >= key.count else { return false }
+            switch found[key.count - 1] {
+            case UInt8(ascii: "s"):
                 record = TopicRecord(value)
                 return true
+            case UInt8(ascii: "m"): end = TopicEnd(behind: value, Topic.offset(inKey: found))
+            default: break
             }
-            if found.starts(with: messages) { end = TopicEnd(behind: value, Topic.offset(inKey: found)) }
             return false
         }
         guard let record else { return nil }
