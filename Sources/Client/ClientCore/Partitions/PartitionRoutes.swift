@@ -94,6 +94,15 @@ public struct PartitionRoutes: Sendable {
             isRecalled: value(block.recalled) != 0)
     }
 
+    /// The partitions whose places may differ from those of an earlier table, in ascending order.
+    public func partitions(changedSince old: PartitionRoutes?) -> [Int] {
+        guard let old, old.count == count, old.members.keys == members.keys,
+            let length = blocks[0].map({ Int($0.count) }), length > 0, old.blocks[0]?.count == blocks[0]?.count
+        else { return Array(0..<count) }
+        return stride(from: 0, to: count, by: length).filter { old.blocks[UInt64($0)] != blocks[UInt64($0)] }
+            .flatMap { $0..<min($0 + length, count) }
+    }
+
     /// The text of a partition's fencing token. Only the table of its owner has it.
     public func fence(of partition: Int) -> String? {
         let text = block(of: partition).flatMap { $0.fences.dropFirst(partition - Int($0.first)).first }

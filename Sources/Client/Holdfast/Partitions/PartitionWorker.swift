@@ -89,10 +89,11 @@ struct PartitionWorker {
             for await event in events {
                 switch event {
                 case .table(let table):
+                    let changed = table.routes.partitions(changedSince: self.table?.routes)
                     self.table = table
                     reports.follow(table.routes.settings)
                     if hasUsedEpochs { renewEpochs(in: table, &children, reported) }
-                    for partition in 0..<table.count { settle(partition, &children, reported) }
+                    for partition in changed { settle(partition, &children, reported) }
                     guard table.routes.member(member) != nil || isSuccessor(in: table) else {
                         throw HoldfastError(
                             .sessionExpired, .notApplied, "this client's member of group \(group.name) was removed")
