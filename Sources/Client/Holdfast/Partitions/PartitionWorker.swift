@@ -19,8 +19,8 @@ struct PartitionWorker {
         case released
     }
 
-    /// Each release makes a new table. A renewal that waited behind thousands of them would come too late.
-    private static let releasesUnderWayMax = 16
+    /// Each request makes a new table. So one is under way at a time, and the next has the releases that came meanwhile, up to this many.
+    private static let releasesInRequestMax = 1_024
 
     private struct Task {
         let partition: Partition
@@ -39,8 +39,8 @@ struct PartitionWorker {
     private var tasks: [Int: Task] = [:]
     /// The epoch in which each partition was last released. The table shows that later.
     private var released: [Int: Int64] = [:]
-    private var unsentReleases: ArraySlice<ReleasePartitionsRequest> = []
-    private var releasesUnderWay = 0
+    private var unsentReleases: Set<Int> = []
+    private var isReleasing = false
     private var table: PartitionTable?
     private var reports = LoadReports {}
     private let name: String
@@ -92,7 +92,7 @@ struct PartitionWorker {
                     let changed = table.routes.partitions(changedSince: self.table?.routes)
                     self.table = table
                     reports.follow(table.routes.settings)
-                    if hasUsedEpochs { renewEpochs(in: table, &children, reported) }
+                    if hasUsedEpochs { renewEpochs(in: table) }
                     for partition in changed { settle(partition, &children, reported) }
                     guard table.routes.member(member) != nil || isSuccessor(in: table) else {
                         throw HoldfastError(
@@ -102,29 +102,26 @@ struct PartitionWorker {
                     invariant(tasks[partition]?.hasEnded == false, "a task stays until its work has ended, once")
                     tasks[partition]?.hasEnded = true
                     settle(partition, &children, reported)
-                case .released:
-                    releasesUnderWay -= 1
-                    sendRelease(&children, reported)
+                case .released: isReleasing = false
                 case .firstReport:
                     children.addTask { [reports, member] in try? await reports.send(to: group, as: member) }
                 case .failed(let error): throw error
                 }
+                sendReleases(&children, reported)
             }
             throw CancellationError()
         }
     }
 
     /// A write of the earlier work may still be on its way. The cluster grants released partitions to this member again, with new epochs.
-    private mutating func renewEpochs(
-        in table: PartitionTable, _ children: inout ThrowingTaskGroup<Void, any Error>,
-        _ reported: AsyncStream<Event>.Continuation
-    ) {
+    private mutating func renewEpochs(in table: PartitionTable) {
         hasUsedEpochs = false
         #if Mutations
             if hasMutation(.resumedMemberKeepsEpochs) { return }
         #endif
-        let own = (0..<table.count).filter { table.routes[$0].owner == member }
-        if !own.isEmpty { release(own.map { ($0, table.routes[$0].epoch) }, &children, reported) }
+        for number in 0..<table.count where table.routes[number].owner == member {
+            release(number, epoch: table.routes[number].epoch)
+        }
     }
 
     /// Whether it still waits for an earlier member with its name.
@@ -153,7 +150,7 @@ struct PartitionWorker {
             #if Mutations
                 if isSame, !place.isRecalled, task.wasRecalled, hasMutation(.keepsPartitionAfterRecall) { return }
                 if isSame, place.isRecalled, !task.hasEnded, hasMutation(.releasesPartitionAtRecall) {
-                    release([(number, place.epoch)], &children, reported)
+                    release(number, epoch: place.epoch)
                 }
             #endif
             if isSame, !place.isRecalled, !task.wasRecalled { return }
@@ -162,7 +159,7 @@ struct PartitionWorker {
             guard task.hasEnded else { return task.recall.finish() }
             tasks[number] = nil
             reports.own(number, epoch: nil)
-            if isSame { return release([(number, place.epoch)], &children, reported) }
+            if isSame { return release(number, epoch: place.epoch) }
         }
         guard isMine, released[number] != place.epoch else { return }
         // Members of 0.3.0 return no token.
@@ -173,7 +170,7 @@ struct PartitionWorker {
             group: group.name, number: number, token: token,
             range: PartitionRange(of: number, routes.shape(of: number)),
             settings: routes.settings, reports: reports)
-        guard !place.isRecalled else { return release([(number, place.epoch)], &children, reported) }
+        guard !place.isRecalled else { return release(number, epoch: place.epoch) }
         begin(partition, &children, reported)
     }
 
@@ -231,27 +228,23 @@ struct PartitionWorker {
         }
     }
 
-    private mutating func release(
-        _ partitions: [(number: Int, epoch: Int64)], _ children: inout ThrowingTaskGroup<Void, any Error>,
-        _ reported: AsyncStream<Event>.Continuation
-    ) {
-        for (number, epoch) in partitions {
-            invariant(tasks[number] == nil, "a partition is released after its work has ended")
-            released[number] = epoch
-        }
-        var request = ReleasePartitionsRequest()
-        (request.group, request.member) = (group.name, member)
-        (request.partitions, request.epochs) = (partitions.map { UInt64($0.number) }, partitions.map(\.epoch))
-        unsentReleases.append(request)
-        sendRelease(&children, reported)
+    private mutating func release(_ number: Int, epoch: Int64) {
+        invariant(tasks[number] == nil, "a partition is released after its work has ended")
+        released[number] = epoch
+        unsentReleases.insert(number)
     }
 
-    private mutating func sendRelease(
+    private mutating func sendReleases(
         _ children: inout ThrowingTaskGroup<Void, any Error>, _ reported: AsyncStream<Event>.Continuation
     ) {
-        guard releasesUnderWay < Self.releasesUnderWayMax, let request = unsentReleases.popFirst() else { return }
-        releasesUnderWay += 1
-        children.addTask { [client] in
+        guard !isReleasing, !unsentReleases.isEmpty else { return }
+        let numbers = unsentReleases.sorted().prefix(Self.releasesInRequestMax)
+        unsentReleases.subtract(numbers)
+        isReleasing = true
+        var request = ReleasePartitionsRequest()
+        (request.group, request.member) = (group.name, member)
+        (request.partitions, request.epochs) = (numbers.map { UInt64($0) }, numbers.map { released[$0] ?? 0 })
+        children.addTask { [client, request] in
             do {
                 try await Self.send(.partitionsRelease, request, by: client)
                 reported.yield(.released)
