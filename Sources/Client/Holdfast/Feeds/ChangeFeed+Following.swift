@@ -8,6 +8,9 @@ internal import LinuxSystem
 internal import Synchronization
 
 extension ChangeFeed {
+    /// After a crash the batches of so much time come again, besides the last one.
+    private static let sharedCommitTime = Duration.milliseconds(100)
+
     /// Reads the feed until the task is cancelled or a closure throws. It waits through outages, and starts from a snapshot whenever it must.
     ///
     /// Of several processes one follows, and the others wait for the lock `holdfast/feeds/NAME`. The writes of both closures carry its token, and they
@@ -21,6 +24,7 @@ extension ChangeFeed {
     ///   - apply: processes the next changes. What it adds to the operations is written together with the new position, so it takes effect exactly once.
     ///     Its other effects happen at least once: after a failure the changes since the last commit come again.
     ///     If the operations are too much for one transaction, it gets the changes again in parts, which may divide a revision.
+    ///     Batches without operations that follow each other within 100 ms share a commit.
     public func follow(
         timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
         rebuild: (KeyPages) async throws -> Void,
@@ -105,7 +109,7 @@ extension ChangeFeed {
                 }
                 try await withChanges { changes in
                     while true {
-                        try await process(changes.next(checksPosition: true), of: changes, isFinal: isFinal, apply)
+                        try await process(changes, isFinal: isFinal, apply)
                         isAtSnapshot = false
                     }
                 }
@@ -154,11 +158,37 @@ extension ChangeFeed {
         }
     }
 
-    /// Commits the batch as a whole, or in parts that the cluster accepts. Its limits are not known here.
+    /// Processes batches up to the next commit.
     private func process(
-        _ batch: WatchEventBatch, of changes: FeedChanges, isFinal: Bool, isolation: isolated (any Actor)? = #isolation,
+        _ changes: FeedChanges, isFinal: Bool, isolation: isolated (any Actor)? = #isolation,
         _ apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
+        var (batch, uncommitted) = (try await changes.next(checksPosition: true), WatchEventBatch?.none)
+        let due = client.clock.now + Self.sharedCommitTime
+        let mayShare = { !isFinal && changes.hasBatch && !Task.isCancelled && client.clock.now < due }
+        do {
+            while try await !process(batch, of: changes, isFinal: isFinal, mayShare: mayShare, apply) {
+                uncommitted = batch
+                batch = try await changes.next()
+            }
+        } catch {
+            guard let uncommitted else { throw error }
+            // A follower that always fails at the same change would otherwise repeat the batches before it.
+            try? await HoldfastClient.finishingRequests { () throws(HoldfastError) in
+                try await changes.commit(uncommitted)
+            }
+            throw error
+        }
+    }
+
+    /// Commits the batch as a whole, or in parts that the cluster accepts. Its limits are not known here.
+    ///
+    /// - Returns: false if it has left the commit to the next batch.
+    private func process(
+        _ batch: WatchEventBatch, of changes: FeedChanges, isFinal: Bool, mayShare: () -> Bool,
+        isolation: isolated (any Actor)? = #isolation,
+        _ apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
+    ) async throws -> Bool {
         var (rest, size) = (batch.events[...], batch.events.count)
         repeat {
             let part = rest.part(atMost: size)
@@ -168,6 +198,7 @@ extension ChangeFeed {
             let complete = next.map { Revision($0.number - 1) } ?? batch.revision
             var operations = Transaction.Operations()
             if !part.isEmpty { try await apply(WatchEventBatch(events: Array(part), revision: complete), &operations) }
+            if next == nil, operations.requests.isEmpty, mayShare() { return false }
             do throws(HoldfastError) {
                 try await whenThereIsRoom(isFinal: isFinal) { [operations] () throws(HoldfastError) in
                     try await changes.commit(through: complete, andEvents: part.count { $0.revision == next }) {
@@ -192,6 +223,7 @@ extension ChangeFeed {
                 invariant(0 < size && size < part.count, "a part that was too large is tried again with fewer events")
             }
         } while !rest.isEmpty
+        return true
     }
 }
 

@@ -26,7 +26,11 @@ public struct ChangeFeed: Sendable {
     var key: Key { Key(FeedPosition.prefix + client.absolute(Key(name)).bytes) }
 
     /// Commits change these keys, so a feed that reported them would never be idle.
-    var hidden: KeyRange? { client.prefix.isEmpty ? .prefix(Key(FeedPosition.prefix)) : nil }
+    var hidden: KeyRange? {
+        let (positions, first) = (KeyRange.prefix(Key(FeedPosition.prefix)), Key(FeedPosition.prefix))
+        return client.prefix.isEmpty && (range.contains(first) || positions.contains(Key(range.start)))
+            ? positions : nil
+    }
 
     /// Delivers the changes after the stored position while `body` runs. The position moves only with ``FeedChanges/commit(_:with:)``.
     ///

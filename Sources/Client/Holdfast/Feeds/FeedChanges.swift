@@ -20,6 +20,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
     private static let idleRevisionsMin: Int64 = 1_000
 
     private let feed: ChangeFeed
+    private let hidden: KeyRange?
     private let events: WatchEvents
     /// That of the watch.
     private let cursor: ReaderCursor
@@ -27,7 +28,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
     private let reading: Mutex<Reading>
 
     init(_ feed: ChangeFeed, _ events: WatchEvents, _ cursor: ReaderCursor, at stored: ChangeFeed.Stored) {
-        (self.feed, self.events, self.cursor) = (feed, events, cursor)
+        (self.feed, hidden, self.events, self.cursor) = (feed, feed.hidden, events, cursor)
         self.stored = Mutex(stored)
         reading = Mutex(Reading(delivered: stored.position ?? Revision(0), committed: stored.events))
     }
@@ -74,6 +75,9 @@ public final class FeedChanges: AsyncSequence, Sendable {
         }
     }
 
+    /// Whether the next batch has arrived.
+    var hasBatch: Bool { reading.withLock { !$0.waiting.isEmpty } }
+
     /// - Parameter checksPosition: whether it notices a deleted position while it waits. Otherwise only a commit does.
     func next(checksPosition: Bool = false, isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError)
         -> WatchEventBatch
@@ -89,7 +93,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
             }
             feed.delivered.text.withLock { $0 = cursor.text }
             let isProgress = batch.events.isEmpty
-            if let hidden = feed.hidden { batch.events.removeAll { hidden.contains($0.key) } }
+            if let hidden { batch.events.removeAll { hidden.contains($0.key) } }
             if reading.withLock({ $0.add(batch) }) { return batch }
             if isProgress, await isCompacted(before: batch.revision) {
                 reading.withLock { $0.delivered = batch.revision }

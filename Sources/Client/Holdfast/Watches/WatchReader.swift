@@ -15,7 +15,7 @@ final class WatchReader: Sendable {
     }
 
     /// A joined batch gets no further response once it has so many events, or bytes.
-    private static let joinedMax = (events: 1_000, bytes: 4 << 20)
+    private static let joinedMax = (events: 10_000, bytes: 4 << 20)
 
     let stream: ResumingStream<WatchProgress>
     private let awaitsProgress = Atomic(false)

@@ -26,4 +26,30 @@ import TimeTestKit
             }
         }
     }
+
+    @Test func `batches without operations share a commit, also if a later one fails`() async throws {
+        struct Crash: Error {}
+        try await simulate(members: 1, seeds: 0..<1) { world in
+            try await world.afterFaults { client in
+                let feed = client.changeFeed("f", of: .prefix("a/"))
+                try await feed.commit(try await feed.snapshot())
+                var sizes: [Int] = []
+                for _ in 0..<10 {
+                    _ = try await client.transaction { $0.then { for key in 0..<60 { $0.put("a/\(key)", "") } } }
+                }
+                let last = try await client.count(.all).revision
+                do {
+                    try await feed.follow { _ in
+                    } apply: { batch, _ in
+                        guard batch.revision < last else { throw Crash() }
+                        sizes.append(batch.events.count)
+                    }
+                } catch is Crash {}
+                world.expect(sizes == Array(repeating: 60, count: 9), "the batches have \(sizes) changes")
+                world.expect(try await feed.position()?.number == last.number - 1, "a finished batch is not committed")
+                let commits = try await client.get("holdfast/feeds/f").content?.version ?? 0
+                world.expect(commits <= 3, "the feed has made \(commits) commits")
+            }
+        }
+    }
 }
