@@ -4,7 +4,7 @@ import base64
 import contextlib
 import signal
 
-from holdfast_client import Client, HistoryGone
+from holdfast_client import Client, HistoryGone, Put
 from moves import copy_disks, move, set_back
 from shell import Shell
 
@@ -67,6 +67,17 @@ def test_slow_feed_catches_up(lab: Lab) -> None:
     deliver(sh, "new1")
     expect("it gets each change once", int(sh("wc -l <seen")), 301)
     expect("and those that have waited in a few batches", int(sh("wc -l <steps")) < 30)
+
+
+def test_snapshot_has_large_pages(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    with Client(sh.member.url) as client:
+        for first in range(0, 3000, 100):
+            client.transaction([], [Put(f"d/{number}", "") for number in range(first, first + 100)])
+    sh.start("feed", FOLLOW)
+    sh.until("holdfast feed list | grep -w f")
+    expect("it gets each key once", int(sh("wc -l <seen")), 3000)
+    expect("in three pages", sh("cat steps").split(), ["reset", "snapshot", "snapshot", "snapshot"])
 
 
 def test_overtaken_snapshot_names_the_retention(lab: Lab) -> None:

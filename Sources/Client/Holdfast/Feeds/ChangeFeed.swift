@@ -104,7 +104,7 @@ public struct ChangeFeed: Sendable {
         }
         let cursor = ReaderCursor()
         var keys = try await client.reading(cursor).pages(of: range)
-        keys.hidden = hidden
+        (keys.hidden, keys.size) = (hidden, PageSize(keys: 256, keysMax: 8_192, bytes: 4 << 20))
         delivered.text.withLock { $0 = cursor.text }
         return FeedSnapshot(keys: keys, before: before, cursor: cursor.text)
     }

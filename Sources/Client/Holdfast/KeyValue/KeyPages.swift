@@ -8,13 +8,13 @@ public struct KeyPages: AsyncSequence, Sendable {
 
     public let revision: Revision
     let range: KeyRange
-    let keysPerPage: Int
+    var size: PageSize
     let client: HoldfastClient
     /// Keys that are left out.
     var hidden: KeyRange?
 
     public func makeAsyncIterator() -> Iterator {
-        Iterator(pages: self, rest: range, size: PageSize(keysMax: keysPerPage))
+        Iterator(pages: self, rest: range, size: size)
     }
 
     public struct Iterator: AsyncIteratorProtocol {
@@ -46,7 +46,7 @@ extension HoldfastClient {
         of range: KeyRange, at revision: Revision? = nil, keysPerPage: Int = 256
     ) async throws(HoldfastError) -> KeyPages {
         let revision = if let revision { revision } else { try await currentRevision(readableIn: range) }
-        return KeyPages(revision: revision, range: range, keysPerPage: max(1, keysPerPage), client: self)
+        return KeyPages(revision: revision, range: range, size: PageSize(keysMax: max(1, keysPerPage)), client: self)
     }
 
     /// The revision of a linearizable read that needs no other permission than for the range, and reads at most one key.
