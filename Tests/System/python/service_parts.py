@@ -21,6 +21,7 @@ from holdfast_client import (
     Settings,
     Stopped,
     WrongCluster,
+    _feeds,
     _following,
 )
 from restores import replace, save, start
@@ -255,6 +256,28 @@ def test_router_and_checkpoints(lab):
         last[number] = token
     expect("a stop has one too", [int(found.text) for found in holdfast.get_prefix("checkpoint/")],
            [last[number] for number in range(4)])
+
+
+def test_backlog_of_feed(lab):
+    member = start(lab.member())
+    holdfast, sizes = connect(member), []
+
+    def apply(events):
+        if len(sizes) == 2:
+            raise ZeroDivisionError
+        sizes.append(len(events))
+
+    with running(holdfast.follow_feed, "f", "d/", rebuild=len, apply=apply, ttl=TTL):
+        wait_until("it has a position", lambda: member.get("holdfast/feeds/f"))
+    revisions = [holdfast.transaction([], [Put(f"d/{key}", "") for key in range(60)]).revision for _ in range(3)]
+    with (
+        mock.patch.object(_feeds, "_SHARED_COMMIT_SECONDS", 3600),
+        mock.patch.object(_feeds._Follower, "_commit", autospec=True, side_effect=_feeds._Follower._commit) as commit,
+        raises("the third batch fails", ZeroDivisionError),
+    ):
+        holdfast.follow_feed("f", "d/", rebuild=len, apply=apply, ttl=TTL)
+    found = sizes, int(member.get("holdfast/feeds/f").split()[0]), commit.call_count
+    expect("the two batches before it share a commit", found, ([60, 60], revisions[1], 1))
 
 
 def test_feed(lab):

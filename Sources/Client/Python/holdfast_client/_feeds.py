@@ -25,6 +25,10 @@ Writes = Sequence[Put | Delete] | None
 _POSITIONS = "holdfast/feeds/"
 # So that a commit can have one write for each event.
 _EVENTS_MAX = 100
+# No further response is taken from the watch while so many events, or bytes, wait.
+_TAKEN_EVENTS_MAX, _TAKEN_BYTES_MAX = 10_000, 4 << 20
+# Batches without writes share a commit for so long. After a crash they come again.
+_SHARED_COMMIT_SECONDS = 0.1
 # Without events the position moves after so many revisions, or after a compaction. Each commit is a revision itself.
 _IDLE_REVISIONS_MIN = 1_000
 # How often a feed without changes looks whether its position was deleted.
@@ -214,7 +218,11 @@ class _Follower:
     async def _take(self, watch: Changes) -> list[Event] | None:
         """The events that have arrived, so that a backlog needs few commits. None without a response."""
         changes = more = await watch.take(self._client._until(READER_POLL_SECONDS))
-        while changes and more and len(changes) < _EVENTS_MAX:
+        size = 0
+        while changes and more and len(changes) < _TAKEN_EVENTS_MAX:
+            size += sum(len(change.event.key) + len(change.event.value or b"") for change in more)
+            if size >= _TAKEN_BYTES_MAX:
+                break
             changes += (more := await watch.take(self._runtime.now())) or []
         return None if changes is None else [change.event for change in changes]
 
@@ -241,14 +249,23 @@ class _Follower:
     async def _process(self, lock: HeldLock, events: list[Event], watch: Changes) -> None:
         """Only the cluster knows its limits, so a batch whose writes it rejects is applied again in parts."""
         size, may_divide = _EVENTS_MAX, False
+        reached, due = self._position, self._client._until(_SHARED_COMMIT_SECONDS)
         while events and not lock.stopped.is_set():
             batch = first_batch(events, size, may_divide)
             rest = events[len(batch) :]
-            position = self._position.after(batch, rest, watch.revision, watch.cursor)
-            writes = last_of_each_key(await self._apply(batch[:]))
+            position = reached.after(batch, rest, watch.revision, watch.cursor)
             try:
-                await self._commit(lock, position, watch.cursor, writes)
-                events = rest
+                writes = last_of_each_key(await self._apply(batch[:]))
+            except Exception:
+                # A follower that always fails at the same change would otherwise repeat the batches before it.
+                with contextlib.suppress(_Restart, HoldfastError):
+                    await self._commit_reached(lock, reached, watch.cursor)
+                raise
+            try:
+                if writes or self._runtime.now() >= due:
+                    await self._commit(lock, position, watch.cursor, writes)
+                    due = self._client._until(_SHARED_COMMIT_SECONDS)
+                events, reached = rest, position
             except HoldfastError as error:
                 if not _is_too_large(error):
                     raise
@@ -256,6 +273,11 @@ class _Follower:
                     change = f"the change of {batch[0].key!r} at revision {batch[0].revision}"
                     raise InvalidRequest(f"cannot write for {change}: {error.message}", error.outcome) from None
                 size, may_divide = min(len(batch) // 2, _EVENTS_MAX), True
+        await self._commit_reached(lock, reached, watch.cursor)
+
+    async def _commit_reached(self, lock: HeldLock, reached: Position, cursor: Cursor) -> None:
+        if reached != self._position:
+            await self._commit(lock, reached, cursor, [])
 
     async def _commit(self, lock: HeldLock, position: Position, cursor: Cursor, writes: list[Put | Delete]) -> None:
         """It waits for room and through outages, so that the work before it is not repeated."""
