@@ -1,4 +1,4 @@
-internal import HoldfastAPI
+internal import EtcdAPI
 internal import LinuxSystem
 
 /// The IDs that Holdfast gives to items: `t`, and 16 hexadecimal digits each for the time and a random number.

@@ -1,3 +1,4 @@
+internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
 

@@ -3,6 +3,7 @@
 #endif
 
 internal import Coordination
+internal import EtcdAPI
 internal import HoldfastAPI
 internal import MVCC
 

@@ -1,5 +1,5 @@
 internal import Coordination
-internal import HoldfastAPI
+internal import EtcdAPI
 internal import MVCC
 
 extension Command {

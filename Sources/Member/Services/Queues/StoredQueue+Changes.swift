@@ -2,7 +2,7 @@
     internal import Mutations
 #endif
 
-internal import HoldfastAPI
+internal import EtcdAPI
 internal import MVCC
 
 /// The transactions that change a queue. Each compares what it relies on, so an outdated view makes one fail, but never makes it wrong.

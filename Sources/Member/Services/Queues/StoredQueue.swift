@@ -4,6 +4,7 @@
 
 internal import Coordination
 internal import GRPC
+internal import EtcdAPI
 internal import HoldfastAPI
 internal import MVCC
 
@@ -40,7 +41,7 @@ struct StoredQueue {
     func key(_ folder: Folder, _ id: [UInt8] = []) -> [UInt8] { name + folder.rawValue.utf8 + id }
 
     /// Without its value, which may be as large as a request.
-    func header(_ folder: Folder, _ id: [UInt8]) -> KeyValue? {
+    func header(_ folder: Folder, _ id: [UInt8]) -> MVCC.KeyValue? {
         view.lookUp(RangeQuery(KeyRange(key: key(folder, id)), keysOnly: true)).keyValues.first
     }
 

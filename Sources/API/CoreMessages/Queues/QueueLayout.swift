@@ -39,8 +39,12 @@ package enum QueueLayout {
     }
 
     package static func isChosenByHoldfast(_ id: [UInt8]) -> Bool {
-        id.count == idBytes && id[0] == UInt8(ascii: "t") && "01234567".utf8.contains(id[1])
-            && id.dropFirst().allSatisfy("0123456789abcdef".utf8.contains)
+        id.count == idBytes && id[0] == UInt8(ascii: "t") && id[1] <= UInt8(ascii: "7")
+            && id.dropFirst().allSatisfy(isDigit)
+    }
+
+    private static func isDigit(_ byte: UInt8) -> Bool {
+        (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || (UInt8(ascii: "a")...UInt8(ascii: "f")).contains(byte)
     }
 
     /// The ID at the end of a key, if Holdfast has chosen it.
@@ -57,7 +61,10 @@ package enum QueueLayout {
 
     /// The suffix with which a part of the name ends, if the items of such a queue would be the records of another.
     package static func reservedSuffix(in name: [UInt8]) -> String? {
-        [".taken", ".attempts", ".failed"].first { (name + "/".utf8).firstRange(of: "\($0)/".utf8) != nil }
+        let parts = name.split(separator: UInt8(ascii: "/"))
+        return [".taken", ".attempts", ".failed"].first { suffix in
+            parts.contains { $0.suffix(suffix.utf8.count).elementsEqual(suffix.utf8) }
+        }
     }
 
     /// The first ID after this one that can be of the same queue. A queue whose name continues with a slash is skipped as a whole.
