@@ -6,7 +6,7 @@ extension ClientConnection {
     /// Reads from the front of `input` up to the next event and returns the event; nil when all input is consumed.
     public mutating func poll(_ input: inout UnsafeRawBufferPointer, now: UInt64) -> ClientEvent? {
         self.now = now
-        lent = nil
+        if let emptied = lent.take()?.emptied() { spare = emptied }
         hasReceived = false
         while true {
             if let event = events.popFirst() { return event }
@@ -129,7 +129,8 @@ extension ClientConnection {
                 openWindowForRest(slot)
                 return nil
             }
-            let step = calls[slot].reader.read(&rest.bytes, messageBytesMax: limits.messageBytesMax)
+            let step = calls[slot].reader.read(&rest.bytes, messageBytesMax: limits.messageBytesMax, spare: spare)
+            if calls[slot].reader.buffer === spare { spare = nil }
             piece = rest
             switch step {
             case .needMore: continue

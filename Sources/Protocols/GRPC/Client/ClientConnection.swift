@@ -44,6 +44,8 @@ public struct ClientConnection: ~Copyable {
     var hasReceived = false
     var piece: DataPiece?
     var lent: MessageBuffer?
+    /// The buffer of an earlier message, for the next one. New memory for a large message comes from the kernel, and each of its pages costs a fault.
+    var spare: MessageBuffer?
     var events = Queue<ClientEvent>()
 
     public init(

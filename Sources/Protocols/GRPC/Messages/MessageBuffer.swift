@@ -11,6 +11,12 @@ final class MessageBuffer {
 
     var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(rebasing: memory[..<count]) }
 
+    /// Empties the buffer for another message. Nil if it is too large to be kept for that.
+    func emptied() -> MessageBuffer? {
+        count = 0
+        return memory.count <= 2 << 20 ? self : nil
+    }
+
     /// - Parameter total: the size of the whole message in bytes, which must not be exceeded.
     func append(_ part: UnsafeRawBufferPointer, total: Int) {
         if count &+ part.count > memory.count {

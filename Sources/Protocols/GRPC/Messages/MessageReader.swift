@@ -26,8 +26,11 @@ struct MessageReader {
     var missingBytes: Int { prefixCount == 5 ? length &- heldBytes : 0 }
 
     /// Reads the next message from the front of `piece`. Stops at a compressed message unless `decompresses` is true.
+    ///
+    /// - Parameter spare: an empty buffer, which it takes if it needs one.
     mutating func read(
-        _ piece: inout UnsafeRawBufferPointer, messageBytesMax: Int, decompresses: Bool = false
+        _ piece: inout UnsafeRawBufferPointer, messageBytesMax: Int, decompresses: Bool = false,
+        spare: MessageBuffer? = nil
     ) -> Step {
         if prefixCount < 5 {
             while prefixCount < 5 {
@@ -47,7 +50,7 @@ struct MessageReader {
         }
         let part = take(min(missing, piece.count), from: &piece)
         guard !part.isEmpty else { return .needMore }
-        let holder = buffer ?? MessageBuffer()
+        let holder = buffer ?? spare ?? MessageBuffer()
         buffer = holder
         holder.append(part, total: length)
         return holder.count == length ? .message(holder.bytes) : .needMore
