@@ -100,7 +100,8 @@ public struct Messages: AsyncSequence, Sendable {
         let reader: MessageReader
 
         public mutating func next(isolation: isolated (any Actor)?) async throws(HoldfastError) -> Message? {
-            try await reader.nextBatch(atMost: 1).first
+            if let message = reader.nextOfLastResponse() { return message }
+            return try await reader.nextBatch(atMost: 1).first
         }
     }
 }
@@ -111,6 +112,8 @@ final class MessageReader: Sendable {
     private let ready = Mutex<ArraySlice<PublishedMessage>>([])
 
     init(_ stream: ResumingStream<SubscriptionProgress>) { self.stream = stream }
+
+    func nextOfLastResponse() -> Message? { ready.withLock { $0.popFirst() }.map(Message.init) }
 
     /// Waits for one message, and adds those that have arrived, up to ``Topic/batchBytesMax``.
     ///
@@ -130,7 +133,7 @@ final class MessageReader: Sendable {
             // Empty messages take memory too.
             bytes += next.payload.count + 8
             guard batch.isEmpty || bytes <= Topic.batchBytesMax else { break }
-            ready.withLock { $0 = $0.dropFirst() }
+            ready.withLock { $0.removeFirst(1) }
             batch.append(Message(next))
             if counts(batch[batch.count - 1]) { count += 1 }
         }
