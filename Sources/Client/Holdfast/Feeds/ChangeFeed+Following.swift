@@ -80,20 +80,19 @@ extension ChangeFeed {
 
     /// ``follow(timeToLive:isolation:rebuild:apply:)`` for the holder of the lock.
     ///
-    /// - Parameter runsProgram: for closures that start a program, and return only if its work is complete. Each batch is then
-    ///   committed, also after a cancellation, and grows while the program is fast.
+    /// - Parameter commitsWhenCancelled: for closures that return only if their work is complete.
     package func followAlone(
-        runsProgram: Bool = false, isolation: isolated (any Actor)? = #isolation,
+        commitsWhenCancelled: Bool = false, isolation: isolated (any Actor)? = #isolation,
         rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
         try await HoldfastClient.$waitsForRate.withValue(true) {
-            try await read(runsProgram: runsProgram, rebuild: rebuild, apply: apply)
+            try await read(isFinal: commitsWhenCancelled, rebuild: rebuild, apply: apply)
         }
     }
 
     private func read(
-        runsProgram: Bool, isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
+        isFinal: Bool, isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
         var needsSnapshot = false
@@ -105,19 +104,12 @@ extension ChangeFeed {
                     try await rebuild(snapshot.keys)
                     // From here on the stored position decides: a commit with an unknown outcome may have been applied.
                     needsSnapshot = false
-                    try await whenThereIsRoom(isFinal: runsProgram) { () throws(HoldfastError) in
-                        try await commit(snapshot)
+                    try await whenThereIsRoom(isFinal: isFinal) { () throws(HoldfastError) in try await commit(snapshot)
                     }
                 }
                 try await withChanges { changes in
-                    var size = FeedChanges.eventsMax
                     while true {
-                        let batch = try await changes.next(atMost: size, checksPosition: true)
-                        let began = client.clock.now
-                        try await process(from: batch, of: changes, isFinal: runsProgram, apply)
-                        if runsProgram {
-                            size = Self.batchSize(after: batch.events.count, took: client.clock.now - began)
-                        }
+                        try await process(changes, isFinal: isFinal, apply)
                         isAtSnapshot = false
                     }
                 }
@@ -139,11 +131,6 @@ extension ChangeFeed {
         } atRetry: {
             logRestart(after: $0)
         }
-    }
-
-    /// What the program can process in a second, because a stop waits only for a limited time.
-    static func batchSize(after count: Int, took time: Duration) -> Int {
-        max(FeedChanges.eventsMax, count * 1_000 / Int(max(time.wholeMilliseconds, 1)))
     }
 
     private func logRestart(after error: HoldfastError) {
@@ -173,11 +160,10 @@ extension ChangeFeed {
 
     /// Processes batches up to the next commit.
     private func process(
-        from first: WatchEventBatch, of changes: FeedChanges, isFinal: Bool,
-        isolation: isolated (any Actor)? = #isolation,
+        _ changes: FeedChanges, isFinal: Bool, isolation: isolated (any Actor)? = #isolation,
         _ apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
-        var (batch, uncommitted) = (first, WatchEventBatch?.none)
+        var (batch, uncommitted) = (try await changes.next(checksPosition: true), WatchEventBatch?.none)
         let due = client.clock.now + Self.sharedCommitTime
         let mayShare = { !isFinal && changes.hasBatch && !Task.isCancelled && client.clock.now < due }
         do {

@@ -79,9 +79,9 @@ public final class FeedChanges: AsyncSequence, Sendable {
     var hasBatch: Bool { reading.withLock { !$0.waiting.isEmpty } }
 
     /// - Parameter checksPosition: whether it notices a deleted position while it waits. Otherwise only a commit does.
-    func next(
-        atMost count: Int = eventsMax, checksPosition: Bool = false, isolation: isolated (any Actor)? = #isolation
-    ) async throws(HoldfastError) -> WatchEventBatch {
+    func next(checksPosition: Bool = false, isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError)
+        -> WatchEventBatch
+    {
         var checked = stored.withLock { $0.written }
         while reading.withLock({ $0.waiting.isEmpty }) {
             var batch: WatchEventBatch
@@ -107,7 +107,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
                 throw HoldfastError(.snapshotNeeded, .notApplied, "the position of feed \(feed.name) was deleted")
             }
         }
-        let most = feed.client.configuration.instruments.slice(count)
+        let most = feed.client.configuration.instruments.slice(Self.eventsMax)
         return reading.withLock { $0.take(atMost: most) }
     }
 

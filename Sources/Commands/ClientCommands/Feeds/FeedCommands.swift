@@ -112,7 +112,7 @@ private struct FeedFollowCommand: SupervisingCommand {
             ]
             try await runner.runToCompletion(in: session, variables: variables, input: lines.bytes)
         }
-        try await feed.followAlone(runsProgram: true) { keys in
+        try await feed.followAlone(commitsWhenCancelled: true) { keys in
             try await run("reset", at: keys.revision, [])
             for try await page in keys {
                 try await run("snapshot", at: keys.revision, page.map { .put($0, previous: nil) })

@@ -1,8 +1,7 @@
+import Holdfast
 import HoldfastTestKit
 import Testing
 import TimeTestKit
-
-@testable import Holdfast
 
 /// Counts the writes that much work at once causes. The time is simulated, so the counts do not depend on the machine.
 @Suite(.ownThread, .ownTime(.seconds(600))) struct BacklogTests {
@@ -26,13 +25,6 @@ import TimeTestKit
                 world.expect(writes < 20, "128 partitions have moved with \(writes) writes")
             }
         }
-    }
-
-    @Test func `only a fast program of a feed gets more than 100 changes`() {
-        #expect(ChangeFeed.batchSize(after: 100, took: .milliseconds(20)) == 5_000)
-        #expect(ChangeFeed.batchSize(after: 5_000, took: .seconds(10)) == 500)
-        #expect(ChangeFeed.batchSize(after: 100, took: .seconds(2)) == 100)
-        #expect(ChangeFeed.batchSize(after: 0, took: .zero) == 100)
     }
 
     @Test func `batches without operations share a commit, also if a later one fails`() async throws {
