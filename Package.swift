@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 
 // Each layer is a folder of Sources, and a target may depend only on targets above it here. Cores are pure values: no I/O, no clock, no threads, no Foundation.
-// Shells do the input and output. See Sources/Manual/architecture.md for what each module does.
+// Shells do the input and output. See Sources/Manual/explanations/architecture.md for what each module does.
 
 import PackageDescription
 

@@ -4,10 +4,10 @@ import Testing
 
 @testable import ClientCommands
 
-/// The tables of `Sources/Manual/commands.md` are generated from the help. HOLDFAST_REWRITE_MANUAL=1 writes them again.
+/// The tables of `Sources/Manual/reference/commands.md` are generated from the help. HOLDFAST_REWRITE_MANUAL=1 writes them again.
 @Suite struct CommandsPageTests {
     private static let page = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
-        .appending(path: "Sources/Manual/commands.md")
+        .appending(path: "Sources/Manual/reference/commands.md")
     /// Everything from this line on is generated.
     private static let beginning = "<!-- Made by CommandsPageTests from the help. -->\n"
 

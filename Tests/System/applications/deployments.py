@@ -16,7 +16,7 @@ from harness.postgres import postgres
 
 
 def blocks(page: str, language: str) -> list[str]:
-    text = (ROOT / "Sources/Manual" / page).read_text(encoding="utf-8")
+    text = (ROOT / "Sources/Manual/tasks" / page).read_text(encoding="utf-8")
     return re.findall(rf"^```{language}\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
 
 

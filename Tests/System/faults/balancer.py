@@ -12,7 +12,7 @@ from harness import ROOT, Endpoint, Lab, Process, attempt, expect, programs, run
 from harness.examples import example
 from harness.namespaces import Network, private_hosts, private_network
 
-PAGE = ROOT / "Sources/Manual/setup.md"
+PAGE = ROOT / "Sources/Manual/tasks/setup.md"
 NAME, PROBE_PORT = "store.example", 2381
 # Long enough for a slow machine. The locks outlast it only if their renewals pass the balancer.
 TTL_SECONDS = 20

@@ -25,7 +25,7 @@ VARIABLES = {"HOLDFAST_CACERT": "ca.crt", "HOLDFAST_USER": "root", "HOLDFAST_PAS
 
 def commands(lab: Lab, page: str, containing: str, member: Member | None = None) -> Iterator[list[str]]:
     """The commands of an example. They are printed for m1, and adapted to `member`."""
-    text: str = example(f"{ROOT}/Sources/Manual/{page}", "text", containing)  # type: ignore[no-untyped-call]
+    text: str = example(f"{ROOT}/Sources/Manual/tasks/{page}", "text", containing)  # type: ignore[no-untyped-call]
     if member:
         text = text.replace("/var/lib/holdfast", str(member.directory)).replace("--name m1", f"--name {member.name}")
         text = text.replace("peer-urls https://10.0.0.1:2380", f"peer-urls {member.peer_url}")

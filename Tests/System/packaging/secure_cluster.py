@@ -13,7 +13,7 @@ from harness import ROOT, Lab, attempt, expect, run, skip, wait_until
 from harness.examples import example
 from harness.namespaces import Network, private_hosts, private_network
 
-PAGE = ROOT / "Sources/Manual/setup.md"
+PAGE = ROOT / "Sources/Manual/tasks/setup.md"
 UNIT = "/usr/lib/systemd/system/holdfast.service"
 # rsync calls it as `ssh -l root HOST COMMAND`.
 SSH = """#!/bin/sh

@@ -1,4 +1,4 @@
-"""Measures the figures of Sources/Manual/performance.md that are not of `breadth`, and writes them into its tables.
+"""Measures the figures of Sources/Manual/reference/performance.md that are not of `breadth`, and writes them into its tables.
 
 It needs an idle machine.
 """
@@ -11,7 +11,7 @@ from pathlib import Path
 from harness import ROOT, Failure
 from harness.pages import origin, replace_sections
 
-PAGE = ROOT / "Sources/Manual/performance.md"
+PAGE = ROOT / "Sources/Manual/reference/performance.md"
 HERE = Path(__file__).parent
 SPEED = [str(HERE / "speed/report.py"), "--rounds", "3"]
 # The tables that a command prints replace those between `<!-- NAME -->` and `<!-- end -->`.

@@ -13,7 +13,7 @@ from harness import ROOT, Cluster, Lab, expect, run, wait_until
 from harness.http2 import ACK, DATA, END_HEADERS, HEADERS, SETTINGS, WINDOW, Wire, frame, message, request_block
 from harness.load import Workers
 
-PICTURE = ROOT / "Sources/Manual/load.svg"
+PICTURE = ROOT / "Sources/Manual/pictures/load.svg"
 API = "/holdfast/v1/partitions/"
 SECONDS, HOT_AT, HOT_KEY = 100, 50, 700
 

@@ -2,7 +2,7 @@
 ///
 /// A row of a table starts with messages formatted as code. `…` stands for variable text.
 enum MessageCheck {
-    static let page = "Sources/Manual/troubleshooting.md"
+    static let page = "Sources/Manual/reference/troubleshooting.md"
 
     static func violations(in repository: Repository) -> [String] {
         let sources = repository.sources.map { $0.codeAndStrings.replacing("\\\"", with: "\"") }

@@ -4,10 +4,10 @@ import Testing
 @testable import Server
 @testable import ServerConfiguration
 
-/// The tables of `Sources/Manual/configuration.md` are generated from the tables of flags. HOLDFAST_REWRITE_MANUAL=1 writes them again.
+/// The tables of `Sources/Manual/reference/configuration.md` are generated from the tables of flags. HOLDFAST_REWRITE_MANUAL=1 writes them again.
 @Suite struct ConfigurationPageTests {
     private static let page = (0..<5).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
-        .appending(path: "Sources/Manual/configuration.md")
+        .appending(path: "Sources/Manual/reference/configuration.md")
     /// Everything from this line on is generated.
     private static let beginning = "<!-- Made by ConfigurationPageTests from the tables of flags. -->\n"
 

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from harness import ROOT, Failure, Lab, Member, expect, wait_until
 
-PAGE = ROOT / "Sources/Manual/troubleshooting.md"
+PAGE = ROOT / "Sources/Manual/reference/troubleshooting.md"
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""Measures Holdfast beside etcd, by hand and on a quiet machine. Sources/Manual/performance.md has the figures.
+"""Measures Holdfast beside etcd, by hand and on a quiet machine. Sources/Manual/reference/performance.md has the figures.
 
 The parts of loads.py share two clusters, and compare with etcd 3.4. The others make their own, compare with etcd 3.5, and print Markdown.
 """
