@@ -12,7 +12,7 @@ from harness import ROOT, attempt, expect
 
 # The blocks of a page continue each other. A script that an example writes is a module of its own.
 BLOCK, SCRIPT = r"(?ms)^```python\n(.*?)^```$", r"(?ms)^cat >\w+\.py <<'END'\n(.*?)^END$"
-FIRST_LINES = {"testing.md": "from harness import Lab, expect"}
+FIRST_LINES = {"add-a-test.md": "from harness import Lab, expect"}
 SETTINGS = f"""
 [mypy]
 strict = True
