@@ -10,13 +10,14 @@ internal import Protobuf
 struct CacheFile: Sendable {
     private static let magic = Array("holdfast cache 1\n".utf8)
     private static let bytesMax = 2 << 30
-    /// Without changes the file is saved this often, for its age.
+    /// The file is saved this often even if no key has changed, so that its time of the last check stays recent.
     private static let idleSeconds = 60
 
     private let file: ReplacedFile
     /// Identifies the format and the range.
     private let head: [UInt8]
-    /// The `count` of the response: the length of the client's prefix, which the keys lack, plus 1. Files of 0.2.0 have 0.
+    /// Stored in the `count` of the response: 1 plus the length of the client's prefix, which the stored keys lack.
+    /// Files of 0.2.0 have 0.
     private let prefixMark: Int64
     private let configuration: HoldfastClient.Configuration
 

@@ -40,12 +40,13 @@ extension HoldfastClient {
         } else {
             _ = try await whenAvailable { () throws(HoldfastError) in try await fill(cache, range) }
         }
-        // A file that cannot be written should be noticed now, not in the next outage.
+        // Save now, so that an unwritable file is noticed at the start and not in the next outage.
         try file?.save(cache.current)
         return cache
     }
 
-    /// Not a timeout of the request: that would not include the login before it. An error is a response too.
+    /// Whether the cluster responds in time, even with an error. This uses a timer of its own, because the timeout of a
+    /// request does not include the login before it.
     private func responds(within time: Duration, _ range: KeyRange) async -> Bool {
         await withTaskGroup(of: Bool.self) { race in
             race.addTask {
@@ -96,7 +97,8 @@ extension HoldfastClient {
         }
     }
 
-    /// A silent watch proves nothing: its member may be cut off from the others. A linearizable read does.
+    /// Updates the age of the cache by linearizable reads. A watch without events does not prove that the cache is
+    /// current, because its member may be cut off from the others.
     private func checkAge(of cache: KeyCache, _ range: KeyRange, _ changes: WatchEvents) async throws {
         while true {
             try await HoldfastClock().sleep(for: .seconds(5))
@@ -113,7 +115,8 @@ extension HoldfastClient {
         }
     }
 
-    /// The revision of the newest key, or that of the cache. Nil if the cache has another number of keys.
+    /// Returns the revision of the newest key in the range, or that of the cache if no key is newer. Nil if the range
+    /// and the cache differ in their number of keys.
     private func lastChange(of range: KeyRange, since cached: KeyCache.Contents) async throws -> Revision? {
         var request = RangeRequest(key: range.start, rangeEnd: range.end)
         (request.minModRevision, request.keysOnly) = (cached.revision.number + 1, true)

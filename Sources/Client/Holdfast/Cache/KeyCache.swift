@@ -17,12 +17,13 @@ public final class KeyCache: Sendable {
         var isFromFile = false
         /// Rises with each change of the keys.
         var changes = 0
-        /// That of the keys, which the watch advances. Nil for those of a file.
+        /// The cursor at which the keys were read. The watch advances it. Nil for keys that were loaded from a file.
         var cursor: ReaderCursor?
     }
 
     private let contents: Mutex<Contents>
-    /// A revision of the store, and the time before it was read. The cache is checked when it has reached the revision.
+    /// A revision of the store, and the time just before it was read. Once the cache reaches the revision, it has every
+    /// write from before that time.
     private let goal = Mutex<(revision: Revision, time: UInt64)?>(nil)
 
     init(_ contents: Contents = Contents()) { self.contents = Mutex(contents) }
@@ -51,7 +52,7 @@ public final class KeyCache: Sendable {
 
     var current: Contents { contents.withLock { $0 } }
 
-    /// Returns the differences, unless these are the first keys.
+    /// Replaces all keys. Returns the differences as events, unless these are the first keys of the cache.
     func replace(with snapshot: Read<[KeyValue]>, at cursor: ReaderCursor?, readAt time: UInt64) -> [WatchEvent] {
         let keys = Dictionary(snapshot.content.map { ($0.key, $0) }) { _, last in last }
         let old = contents.withLock { contents in

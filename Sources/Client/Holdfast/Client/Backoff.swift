@@ -4,15 +4,16 @@ package struct Backoff: Sendable {
     private let longest: Duration?
     private var last: (pause: Duration, end: HoldfastClock.Instant)?
 
-    /// After an attempt of this length the pauses are short again.
+    /// An attempt that has lasted this long resets the pause to its first value.
     private static let lasting = Duration.seconds(10)
 
-    /// - Parameter longest: with nil it is one second, so that the end of an outage is noticed soon, and five seconds at a quota.
+    /// - Parameter longest: the maximum pause. With nil it is one second, so that the end of an outage is noticed soon,
+    ///   or five seconds after a rejection by a quota.
     package init(from first: Duration = .milliseconds(100), to longest: Duration? = nil) {
         (self.first, self.longest) = (first, longest)
     }
 
-    /// It has a random part, so that clients do not retry in step.
+    /// Returns the next pause. It has jitter, so that clients do not retry in step.
     package mutating func next(after error: HoldfastError? = nil) -> Duration {
         let (now, longest) = (HoldfastClock().now, longest ?? .seconds(error?.isQuota == true ? 5 : 1))
         let full = last.flatMap { now - $0.end < Self.lasting ? min($0.pause * 2, longest) : nil } ?? first
@@ -21,7 +22,7 @@ package struct Backoff: Sendable {
         return pause
     }
 
-    /// With a typed error, the loops that call this crash the optimiser of Swift 6.3.
+    /// The error is untyped, because with a typed one the loops that call this crash the optimiser of Swift 6.3.
     @inline(never)
     package mutating func pause(after error: HoldfastError? = nil) async throws {
         do {

@@ -2,12 +2,14 @@ internal import Arguments
 internal import LinuxSystem
 
 extension HoldfastClient.Configuration {
-    /// The settings in the environment variables of `holdfast`, such as `HOLDFAST_ENDPOINTS`. Without that one it uses `127.0.0.1:2379`.
+    /// Creates a configuration from the environment variables of `holdfast`. Without `HOLDFAST_ENDPOINTS` the endpoint
+    /// is `127.0.0.1:2379`.
     ///
-    /// It reads those for the endpoints, the timeout, the user and TLS, and etcdctl's variables where ours are not set.
-    /// All writes of the client carry the fencing tokens in `HOLDFAST_FENCE`, so a program that runs under `holdfast lock` is fenced.
+    /// It reads the variables for the endpoints, the timeout, the user and TLS, and etcdctl's variables where
+    /// Holdfast's are not set. All writes of the client carry the fencing tokens in `HOLDFAST_FENCE`, so a program that
+    /// runs under `holdfast lock` is fenced.
     ///
-    /// - Parameter variables: in place of the variables of this process.
+    /// - Parameter variables: used in place of the environment of this process.
     /// - Throws: ``HoldfastError`` with the name of a variable that is not valid.
     public static func fromEnvironment(_ variables: [String: String]? = nil) throws(HoldfastError) -> Self {
         let variables = Variables(all: variables ?? ProgramEnvironment.read())
@@ -56,14 +58,15 @@ extension HoldfastClient.Configuration {
 }
 
 extension HoldfastClient.Configuration.User {
-    /// From `NAME:PASSWORD`, or from `NAME` and the password. Nil if neither has one.
+    /// Parses `NAME:PASSWORD`, or `NAME` with a separate password. Nil if there is no password in either.
     package init?(_ text: String, orPassword password: String?) {
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
         guard let password = parts.count == 2 ? parts[1] : password else { return nil }
         self.init(parts[0], password: password)
     }
 
-    /// The same for `HOLDFAST_USER`. A name with a colon repeats the password of the other variable.
+    /// Parses `HOLDFAST_USER`. If it ends with a colon and `password`, all before that is the name, which may itself
+    /// contain colons.
     package init?(variable text: String, password: String?) {
         if let password, text.hasSuffix(":\(password)") {
             self.init(String(text.dropLast(password.count + 1)), password: password)

@@ -35,9 +35,10 @@ extension HoldfastClient {
 
         public var tls = TLSSettings()
         public var hooks = Hooks()
-        /// Whether watches and caches that begin while no member is reachable wait for one. Commands fail after the timeout instead.
+        /// Whether a watch or a cache that starts while no member is reachable waits for one. Commands turn this off,
+        /// and fail after the timeout.
         package var waitsForMembers = true
-        /// What the errors of calls name as their origin, in a command with two clusters.
+        /// In a command with two clusters: how error messages name this one, such as `the destination`.
         package var clusterRole: String?
         /// If false, a call is sent only once, and fails when an attempt to connect fails. For callers that try the members in their own order.
         package var retries = true
@@ -51,7 +52,7 @@ extension HoldfastClient {
                 self.password = password
             }
 
-            /// Without the password, so that a configuration can be logged.
+            /// Omits the password, so that a configuration can be logged.
             public var customMirror: Mirror { Mirror(self, children: ["name": name], displayStyle: .struct) }
         }
 

@@ -8,7 +8,7 @@ extension HoldfastClient {
 
     package func isEtcd() async throws(HoldfastError) -> Bool { try await timeUnlessEtcd() == nil }
 
-    /// Nil for etcd.
+    /// Reads the cluster time. Nil if the server is etcd.
     private func timeUnlessEtcd() async throws(HoldfastError) -> TimeResponse? {
         do throws(HoldfastError) {
             return try await time(for: TimeRequest())
@@ -21,7 +21,7 @@ extension HoldfastClient {
     /// Fails for a Holdfast cluster below feature level 6, which cannot tell whether it was restored or set back. etcd passes.
     package func requireCurrentCluster() async throws(HoldfastError) {
         guard try await timeUnlessEtcd()?.bookmark.isEmpty == true else { return }
-        // A new cluster has no bookmark yet either.
+        // A missing bookmark does not prove that the cluster is too old, because a new cluster has none yet either.
         do throws(HoldfastError) { _ = try await migrationStatus() } catch {
             throw error.code == .unsupported ? clusterIsTooOld : error
         }

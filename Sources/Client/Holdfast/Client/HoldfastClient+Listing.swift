@@ -3,7 +3,8 @@ package import HoldfastAPI
 internal import Protobuf
 
 extension HoldfastClient {
-    /// For a list that was denied: reads what the user may see of it from `holdfast.v1.Inspect`. Throws any other error again.
+    /// Handles a listing that failed for lack of permission: reads the parts that the user may see from
+    /// `holdfast.v1.Inspect`. Rethrows any other error.
     ///
     /// - Parameter page: returns the elements of a response, and where the list continues.
     package func readableParts<Response, Element>(

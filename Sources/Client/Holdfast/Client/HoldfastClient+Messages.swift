@@ -15,7 +15,7 @@ extension HoldfastClient {
         _ method: Method<Request, Response>, _ message: Request, id: RequestID? = nil
     ) async throws(HoldfastError) -> Response { try await write(method, message, id: id) }
 
-    /// The same for a grant whose response has its fencing token in a trailer.
+    /// Sends a write request that grants something, and also returns the fencing token from the response's trailer.
     package func changeWithFence<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request
     ) async throws(HoldfastError) -> (response: Response, fence: String?) {
@@ -44,7 +44,7 @@ extension HoldfastClient {
 }
 
 extension HoldfastClient {
-    /// A linearizable read that a learner serves too.
+    /// Makes a linearizable read that a learner serves too, and so waits until the learner has caught up.
     package func catchUpAtLearner(within timeout: Duration) async throws(HoldfastError) {
         var request = RangeRequest(key: [0])
         request.countOnly = true
@@ -55,7 +55,7 @@ extension HoldfastClient {
     ///
     /// - Parameters:
     ///   - ignoresAlarm: whether a member with a CORRUPT alarm may send it.
-    ///   - isRescue: whether a member may send it that cannot prove to be current.
+    ///   - isRescue: whether a member may send it even if it cannot confirm that its data is current.
     package func downloadSnapshot(
         ignoresAlarm: Bool = false, isRescue: Bool = false, within timeout: Duration? = nil,
         _ receive: ([UInt8]) throws -> Void

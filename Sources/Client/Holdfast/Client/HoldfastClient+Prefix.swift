@@ -65,7 +65,8 @@ struct KeyPrefix {
 
     func add(to start: inout [UInt8], _ end: inout [UInt8]) {
         let isOpen = end == [0]
-        // A zero byte stands for the empty key, except as a key or a prefix of its own.
+        // A range that starts with a zero byte starts at the empty key, unless it is exactly that one-byte key or
+        // prefix.
         start = start == [0] && !end.isEmpty && end != [1] ? bytes : bytes + start
         if !end.isEmpty { end = isOpen ? KeyRange.prefix(Key(bytes)).end : bytes + end }
         invariant(contains(start), "a range of a client begins within its prefix")
@@ -126,7 +127,8 @@ extension TxnRequest: KeyRequest {
     }
 }
 
-/// The responses with keys that the library asks for. It never asks for the previous keys of a write.
+/// A response whose keys need the client's prefix removed. Responses to writes are not among them, because the library
+/// never asks for previous keys.
 private protocol KeyResponse { mutating func remove(_ prefix: KeyPrefix) }
 
 extension RangeResponse: KeyResponse {

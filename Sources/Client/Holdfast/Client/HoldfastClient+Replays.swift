@@ -6,11 +6,12 @@ internal import Bytes
 internal import EtcdAPI
 internal import Protobuf
 
-/// A large result is stored without the keys and values that its write read. They are read again from the history.
+/// The cluster stores a large result for a request ID without the keys and values that the write read. When a retry
+/// gets such a result, the client reads them again from the history.
 extension HoldfastClient {
-    /// The first response to a repeated write.
+    /// Reconstructs the original response to a retried write.
     ///
-    /// - Throws: ``HoldfastError/Code/applied`` if a part of it is no longer known.
+    /// - Throws: ``HoldfastError/Code/applied`` if a part of it is no longer available.
     func completing(_ replay: CallResponse, of request: CallRequest) async throws(HoldfastError) -> [UInt8] {
         #if Mutations
             if hasMutation(.returnsShortenedResult) { return replay.message }

@@ -26,7 +26,7 @@ public struct HoldfastClient: Sendable {
     /// When this function returns, ``run()`` ends. Nil if only the cancellation of its task ends it.
     private let end: (@Sendable () async throws -> Void)?
 
-    /// What this client puts before all keys: see ``withPrefix(_:)``.
+    /// The prefix that this client adds to all keys: see ``withPrefix(_:)``.
     public internal(set) var prefix = ""
 
     /// See ``reading(_:)``.
@@ -102,7 +102,7 @@ public struct HoldfastClient: Sendable {
     }
 }
 
-/// The calls exist once for all messages. A copy for each would be a third of the module.
+/// These functions are not specialized for each message type. Specialized copies would be a third of the module's code.
 extension HoldfastClient {
     /// Sends a read request.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
@@ -127,8 +127,8 @@ extension HoldfastClient {
     /// - Parameters:
     ///   - id: a request ID that the application has chosen.
     ///   - takesID: false to send no request ID, although the method takes one.
-    ///   - isIdempotent: whether a second execution changes nothing, however late it comes. The write is then repeated without a request ID,
-    ///     and does not wait for a cluster that is short of client IDs.
+    ///   - isIdempotent: whether a second execution changes nothing, however late it comes. The write is then retried
+    ///     without a request ID, and does not wait for a cluster that is short of client IDs.
     ///   - isFinal: whether the request continues when the task is cancelled.
     ///   - first: handles the response on the client's thread. Not with `id`.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
@@ -141,7 +141,8 @@ extension HoldfastClient {
         var grants = grants ?? fencingContext
         if !grants.isEmpty { grants = try await checkable(grants, with: message, of: method, hasID: id != nil) }
         let message = addingPrefix(to: message)
-        // A guard differs with each holder, and the repeated write would count as another one.
+        // A write with an ID of the application gets no guard: the guard differs with each holder, so a retry would no
+        // longer match the first request.
         let guarded = id == nil ? grants.transaction(guarding: message) : nil
         var request = CallRequest(
             method: guarded == nil ? method : .kvTxn, message: guarded?.encoded() ?? message.encoded(),
@@ -158,10 +159,11 @@ extension HoldfastClient {
         return removingPrefix(from: try (decode(response) as TxnResponse).guardedResponse())
     }
 
-    /// Whether writes of this task wait for a quota's rate. Long-running calls set it, which would otherwise repeat much more than the write.
+    /// Whether this task's writes wait when a quota's rate limit rejects them. Long-running calls set this, because a
+    /// failed write would make them redo much more than the write.
     @TaskLocal package static var waitsForRate = false
 
-    /// Ends that wait as a cancellation does, for a caller with a time limit.
+    /// Ends the wait for a rate limit, as a cancellation does. For a caller with a time limit.
     @TaskLocal static var isRateWaitOver: @Sendable () -> Bool = { false }
 
     package static func waitingForRate<Success>(
@@ -173,7 +175,8 @@ extension HoldfastClient {
 
     @TaskLocal private static var recordsWork = false
 
-    /// Runs `body` with writes that wait for as long as the session is valid. If they gave up in a short outage, finished work would be done again.
+    /// Runs `body`, whose writes record finished work, and retries for as long as the session is valid. If the writes
+    /// gave up in a short outage, the work would be done again.
     ///
     /// - Parameter body: may run again, so its write needs a condition that holds only once.
     static func recordingWork(
@@ -187,7 +190,8 @@ extension HoldfastClient {
                     return nil
                 } catch {
                     if error.outcome == .unknown { undecided = error }
-                    // A read before the write, or the alarm of a planned move. Callers handle a lack of room.
+                    // The error may come from a read before the write, or from the alarm of a planned move. A full
+                    // store is left to the caller.
                     guard error.isOutage, error.kind != .limit, FencingContext.current.remaining > .zero,
                         (try? await backoff.pause(after: error)) != nil
                     else { return undecided ?? error }
@@ -224,12 +228,13 @@ extension HoldfastClient {
             } else {
                 try await performAtRate(request, isFinal: isFinal || Self.finishesRequests, first: first)
             }
-        // A server without cursors has applied the write. The next read reports another cluster.
+        // The write was applied, so a cursor error is ignored here. If the cluster is another one, the next read
+        // reports that.
         try? reader?.take(response.message, of: request.method)
         return response
     }
 
-    /// Repeats a write that a quota's rate has rejected, if this task waits for that.
+    /// Makes a call, and retries it after a rejection by a quota's rate limit if `waitsForRate` is set.
     func performAtRate(
         _ request: CallRequest, isFinal: Bool = false,
         first: @escaping @Sendable (CallResponse, Engine) -> Void = { _, _ in }
@@ -258,7 +263,7 @@ extension HoldfastClient {
         }
     }
 
-    /// Repeats a read while no member can serve it, or the login before it finds the disk full.
+    /// Retries a read while no member can serve it, or while the login before it fails because the disk is full.
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     func whenAvailable<Success>(
         _ read: () async throws(HoldfastError) -> Success
@@ -274,7 +279,8 @@ extension HoldfastClient {
         }
     }
 
-    /// For a read that prepares a stream or other work. Nil if a member rejects it, so that the work reports its own error.
+    /// Makes a read that prepares a stream or other work. Returns nil if a member rejects the read, so that the work
+    /// itself reports the error.
     package func unlessRejected<Success>(
         _ read: () async throws(HoldfastError) -> Success
     ) async throws(HoldfastError) -> Success? {

@@ -33,7 +33,7 @@ public struct HoldfastClock: Clock {
     }
 
     public func sleep(for duration: Duration, tolerance: Duration? = nil) async throws {
-        // The standard library traps at a duration that stands for no limit.
+        // The standard library traps on the huge durations that callers use for "no limit".
         let duration = min(duration, .seconds(1 << 32))
         if let simulation = CurrentSimulation.system { return try await simulation.sleep(for: duration) }
         if TaskThreads.areRunning { return try await TaskThreads.sleep(for: duration) }

@@ -1,7 +1,8 @@
 extension HoldfastClient {
     /// Functions through which a client reports to the program's logging, metrics and tracing. See <doc:Observability>.
     ///
-    /// They must return quickly. They never receive keys, values or passwords, except as the cluster names them in an error.
+    /// They must return quickly. They never receive keys, values or passwords, except where an error message of the
+    /// cluster contains them.
     public struct Hooks: Sendable {
         /// Receives changes of connections and lost sessions, mostly on the client's own thread.
         public var log: (@Sendable (LogEntry) -> Void)?

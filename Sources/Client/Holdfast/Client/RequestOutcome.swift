@@ -18,7 +18,7 @@ public enum RequestOutcome: Hashable, Sendable {
     case forgotten
 }
 
-/// The first result of a write.
+/// The stored result of the first execution of a write.
 package struct RequestReport: Sendable {
     package var outcome: RequestOutcome
     /// The error with which the cluster rejected it.
@@ -46,7 +46,7 @@ extension RequestReport {
         if response.responseType == AddResponse.name, (try? AddResponse(decoding: response.result))?.added == false {
             (outcome, rejection) = (.notApplied, "the sum would leave the limits")
         }
-        // That is also the type for a change of a registry whose transaction has failed.
+        // A change of a registry has this response type too, if its attached transaction has failed.
         guard response.responseType == "etcdserverpb.TxnResponse" else { return }
         let transaction = try TxnResponse(attached: response.result)
         guard transaction.hasFailed else { return }
@@ -59,7 +59,8 @@ extension RequestReport {
 }
 
 extension TxnResponse {
-    /// The write of a queue's worker is nested in a transaction that guards it.
+    /// Also checks nested transactions, because the write of a queue's worker is nested in a transaction that guards
+    /// it.
     fileprivate var hasFailed: Bool {
         guard succeeded, responses.count == 1, case .txn(let guarded) = responses[0].response else { return !succeeded }
         return guarded.hasFailed
@@ -71,15 +72,17 @@ extension HoldfastClient {
     ///
     /// A write that has not been applied before this call will never be applied.
     ///
-    /// For an ID of the application the response is reliable for ``RequestID/lifetime``. After "not applied" the ID can no longer be used.
-    /// To make sure that the write happens, do not ask: send it again with the same ID.
+    /// For an ID that the application has chosen, the result is reliable for ``RequestID/lifetime``. After "not
+    /// applied" the ID can no longer be used. To make sure that the write happens, do not call this: send the write
+    /// again with the same ID.
     ///
-    /// - Parameter request: from ``HoldfastError/request``, or the ID that the application gave the write, also in an earlier run.
+    /// - Parameter request: from ``HoldfastError/request``, or the ID that the application gave the write, also in an
+    ///   earlier run.
     public func outcome(of request: RequestID) async throws(HoldfastError) -> RequestOutcome {
         try await report(on: request).outcome
     }
 
-    /// The same with the details.
+    /// Like ``outcome(of:)``, but with the stored result or rejection.
     package func report(on request: RequestID) async throws(HoldfastError) -> RequestReport {
         guard request.isNamed else { return try RequestReport(await outcome(ofText: request.text)) }
         guard !request.isTooOld else { return RequestReport(outcome: .forgotten) }
@@ -119,13 +122,15 @@ extension HoldfastClient {
         return try await write(named: id) { id throws(HoldfastError) in try await send(as: id.textWithExpiry) }
     }
 
-    /// Whether the write has items with new IDs, which only an ID without an expiry can repeat.
+    /// Whether the write adds queue items with newly generated IDs. Such a write can be retried only with a request ID
+    /// that has no expiry.
     @TaskLocal private static var addsFreshItems = false
 
     /// Sends a write that adds items to queues.
     ///
-    /// - Parameter attempt: gets the ID to send, and whether the IDs of the items must follow from it. Below feature level 7 a repetition
-    ///   must have the same items, and so must that of a write from before the upgrade.
+    /// - Parameter attempt: gets the request ID to send, and whether the IDs of the items must be derived from it. They
+    ///   must be below feature level 7, and for a write that was first sent before the upgrade: a retry then needs the
+    ///   same items.
     func writeItems<Success: Sendable>(
         named id: RequestID, _ attempt: (RequestID, _ derivesItems: Bool) async throws(HoldfastError) -> Success
     ) async throws(HoldfastError) -> Success {
@@ -142,7 +147,7 @@ extension HoldfastClient {
         return try await write(named: id) { id throws(HoldfastError) in try await attempt(id, true) }
     }
 
-    /// etcd would ignore them.
+    /// Whether the servers support request IDs. etcd would silently ignore them.
     private func checksRequestIDs() async throws(HoldfastError) -> Bool {
         do throws(HoldfastError) { return try await knowsTokens() } catch var error {
             // This call has written nothing, but another one with the ID may have.
@@ -188,7 +193,7 @@ extension HoldfastClient {
         guard id.expiry == nil else { return try await attempt(id) ?? fallback }
         var (id, tried) = (id, [UInt64]())
         while true {
-            // Read again each time: another process may have used the ID just after the next step began.
+            // Read the time for each attempt: another process may have used the ID just after the candidates changed.
             let time: TimeResponse = try await read(.operationsTime, TimeRequest())
             let candidates = NamedRequestExpiry.candidates(atMilliseconds: time.milliseconds)
             guard tried.count <= candidates.count, let expiry = candidates.first(where: { !tried.contains($0) }) else {
@@ -202,10 +207,10 @@ extension HoldfastClient {
 }
 
 extension HoldfastError {
-    /// The error of a write with an ID of the application.
+    /// Adapts this error to a write whose request ID the application has chosen.
     fileprivate func of(_ id: RequestID) -> HoldfastError {
         var error = self
-        // It may have sent nothing, but another call with the ID may have.
+        // This call may have sent nothing, but another call with the ID may have.
         if kind == .cancelled { error.outcome = .unknown }
         if code == .requestMismatch {
             error.outcome = .notApplied
@@ -217,7 +222,7 @@ extension HoldfastError {
 }
 
 extension RequestID {
-    /// A member would take such a part of the name for the expiry.
+    /// False if the name contains `;expires=`, which a member would parse as the expiry.
     fileprivate var canOmitExpiry: Bool { expiry == nil && text.utf8.firstRange(of: ";expires=".utf8) == nil }
 
     fileprivate var textWithExpiry: String { "\(text);expires=\(expiry ?? 0)" }

@@ -17,7 +17,7 @@ extension HoldfastClient {
         AsyncStream(bufferingPolicy: .bufferingNewest(64)) { runtime.reportStates(to: $0) }
     }
 
-    /// Whether any endpoint accepts a connection. One that is paused, or speaks another protocol, does too.
+    /// Whether any endpoint accepts a connection. A server that is paused, or speaks another protocol, accepts one too.
     package func acceptsConnections() async -> Bool {
         await withCheckedContinuation { continuation in runtime.probe { continuation.resume(returning: $0) } }
     }

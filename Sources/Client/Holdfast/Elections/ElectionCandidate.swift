@@ -1,6 +1,7 @@
 internal import EtcdAPI
 
-/// A candidate in an election: a key below the election's name that is named after its lease. The oldest candidate leads.
+/// A candidate in an election: a key below the election's name that is named after its lease. The oldest candidate is
+/// the winner.
 ///
 /// etcd's own clients use the same keys, for their locks too. Other keys below the name do not count.
 struct ElectionCandidate {
@@ -22,7 +23,7 @@ struct ElectionCandidate {
         return before.content.first.map { Read($0, at: before.revision) }
     }
 
-    /// The keys of the first candidates, beginning with the leader's.
+    /// The keys of the first candidates, beginning with the winner's.
     ///
     /// - Parameter entered: lists those before this revision instead, beginning with the latest.
     static func queue(of election: Key, limit: Int, before entered: Revision? = nil, _ client: HoldfastClient)
@@ -51,7 +52,8 @@ struct ElectionCandidate {
 }
 
 extension HoldfastError {
-    /// Whether the server does not know the field `election`. A member of 0.3.0 then misses the name of a lock.
+    /// Whether the server does not know the request field `election`. A member of 0.3.0 rejects such a request as
+    /// invalid, because it has no lock name.
     var lacksElections: Bool { lacksUpdates || code == .invalidArgument }
 
     static func deletedCandidate(_ election: Key) -> HoldfastError {

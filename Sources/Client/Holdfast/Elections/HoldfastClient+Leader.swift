@@ -2,7 +2,7 @@ internal import EtcdAPI
 internal import HoldfastAPI
 
 extension HoldfastClient {
-    /// Returns the current leader of an election; nil if there is none, as during a lock delay.
+    /// Returns the current winner of an election; nil if there is none, as during a lock delay.
     public func leader(of election: Key) async throws(HoldfastError) -> Leader? {
         let first = try await firstCandidate(of: election)
         return first?.leads == true ? first?.candidate : nil
@@ -21,7 +21,7 @@ extension HoldfastClient {
         }
     }
 
-    /// Provides the leader of an election, now and after each change, while `body` runs.
+    /// Provides the winner of an election, now and after each change, while `body` runs.
     @discardableResult
     public func withLeaders<Result>(
         of election: Key, isolation: isolated (any Actor)? = #isolation, _ body: (Leaders) async throws -> Result
@@ -32,7 +32,8 @@ extension HoldfastClient {
     }
 }
 
-/// The leaders of an election, one after the other: nil while there is none. Leaders that held the leadership only briefly may be missing.
+/// The winners of an election, one after the other: nil while there is none. A winner that held the leadership only
+/// briefly may be missing.
 public struct Leaders: AsyncSequence, Sendable {
     public typealias Element = Leader?
     public typealias Failure = HoldfastError
@@ -51,7 +52,7 @@ public struct Leaders: AsyncSequence, Sendable {
         let changes: WatchEvents
         /// The last element that was returned.
         private var reported: Leader??
-        /// Whether the first candidate waits for a delay or a recovery, whose end changes no key.
+        /// Whether the first candidate waits for a lock delay or a recovery. No key changes when that wait ends.
         private var isDelayed = false
 
         init(client: HoldfastClient, election: Key, changes: WatchEvents) {
@@ -84,14 +85,14 @@ public struct Leaders: AsyncSequence, Sendable {
                 while try await changes.reader.next().events.isEmpty {}
             } catch {
                 guard error.code == .compacted, let revision = error.restartAt else { throw error }
-                // The leader is read after this.
+                // No change is missed, because the winner is read after the watch has resumed.
                 try await changes.reader.resume(after: revision)
             }
         }
     }
 }
 
-/// The leader of an election.
+/// The winner of an election.
 public struct Leader: Hashable, Sendable {
     /// The value that it announces.
     public var value: Value

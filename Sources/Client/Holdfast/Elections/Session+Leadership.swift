@@ -5,14 +5,14 @@
 internal import EtcdAPI
 
 extension Session {
-    /// Enters an election, waits until it is won, leads while `body` runs, and then resigns.
+    /// Enters an election, waits until this candidate wins, runs `body`, and then resigns.
     ///
-    /// Writes in `body` carry a fencing token, as in ``withLock(_:_:waitAtMost:label:isolation:_:)``.
-    /// If the leader's key is deleted, `body` is cancelled and this throws ``HoldfastError/Code/sessionExpired``.
+    /// Writes in `body` carry a fencing token, as in ``withLock(_:_:waitAtMost:label:isolation:_:)``. If the winner's
+    /// key is deleted, `body` is cancelled and this throws ``HoldfastError/Code/sessionExpired``.
     ///
     /// - Parameters:
     ///   - election: the name of the election. Candidates are keys below it that are named after their leases.
-    ///   - value: what other clients see for this leader, such as its address.
+    ///   - value: what other clients see for this winner, such as its address.
     @discardableResult
     public func withLeadership<Result>(
         of election: Key, announcing value: Value, isolation: isolated (any Actor)? = #isolation,
@@ -23,8 +23,8 @@ extension Session {
 }
 
 extension HoldfastClient {
-    /// Leads an election while `body` runs, as ``Session/withLeadership(of:announcing:isolation:_:)`` does, with a lease of its own.
-    /// A candidate keeps its place through outages.
+    /// Runs `body` as the winner of an election, as ``Session/withLeadership(of:announcing:isolation:_:)`` does, with a
+    /// lease of its own. A candidate keeps its place through outages.
     ///
     /// The times are those of ``withLock(_:_:waitAtMost:label:timeToLive:lockDelay:maxHold:isolation:_:)``.
     @discardableResult
@@ -39,9 +39,11 @@ extension HoldfastClient {
         }
     }
 
-    /// Runs `body` each time this process leads, and stands for election again after each loss, also through outages and after `maxHold`.
+    /// Runs `body` each time this process wins the election. It becomes a candidate again whenever it loses the
+    /// leadership, also after an outage and after `maxHold`.
     ///
-    /// It ends when `body` returns, or throws an error other than one about the loss, the outage, or a cluster that is overloaded or out of space.
+    /// The call ends when `body` returns or throws. It continues if the error is about the lost leadership, an outage,
+    /// or a cluster that is overloaded or out of space.
     @discardableResult
     public func campaign<Success>(
         in election: Key, announcing value: Value, timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero,
@@ -58,9 +60,9 @@ extension HoldfastClient {
 /// A leadership that was won in an election. It lasts at most as long as the scope that provided it.
 public struct Leadership: Sendable {
     public let election: Key
-    /// Higher than the token of every earlier leader.
+    /// Higher than the token of every earlier winner.
     public let token: FencingToken
-    /// The leader's key, from which other clients read who leads.
+    /// The winner's key, from which other clients read who has won.
     package let key: Key
     private let hold: Hold
 
@@ -69,10 +71,11 @@ public struct Leadership: Sendable {
         key = ElectionCandidate(session: hold.session, election: election).key
     }
 
-    /// Adds puts and deletions to the request with which this leader resigns. See ``HeldLock/writeOnRelease(_:)``.
+    /// Adds puts and deletions to the request with which this winner resigns. See ``HeldLock/writeOnRelease(_:)``.
     public func writeOnRelease(_ build: (inout Transaction.Operations) -> Void) { hold.writeOnRelease(build) }
 
-    /// Replaces the value that other clients see for this leader. Fails with ``HoldfastError/Code/staleToken`` once the leadership has ended.
+    /// Replaces the value that other clients see for this winner. Fails with ``HoldfastError/Code/staleToken`` once the
+    /// leadership has ended.
     public func announce(_ value: Value) async throws(HoldfastError) {
         let outcome = try await hold.session.client.transaction {
             $0.then { $0.put(key, value, lease: hold.session.lease) }

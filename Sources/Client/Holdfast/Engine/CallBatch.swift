@@ -4,7 +4,7 @@ internal import GRPC
 internal import HoldfastAPI
 internal import Protobuf
 
-/// Calls that are sent to a member as one message, because they became ready in the same turn.
+/// Calls that are sent to a member as one message, because they became ready in the same turn of the event loop.
 final class CallBatch {
     /// A longer request gains nothing from a batch. Every member accepts a message of ``bytesMax``.
     private static let requestBytesMax = 16 << 10
@@ -12,7 +12,7 @@ final class CallBatch {
     /// An attempt in a batch may last this much longer than it would alone.
     private static let timeTolerance = Duration.milliseconds(20)
 
-    /// Nil for those that have ended or were cancelled.
+    /// An element is nil once its call has ended or was cancelled.
     private(set) var calls: [PendingCall?] = []
     private(set) var openCount = 0
     let token: String?
@@ -33,7 +33,7 @@ final class CallBatch {
             && BatchCall.Method(call.request.method) != nil
     }
 
-    /// Returns the call's place; nil if it does not fit.
+    /// Returns the call's index in the batch; nil if the call does not fit.
     func add(_ call: PendingCall, within time: Duration) -> Int? {
         let wider = min(times.lowerBound, time)...max(times.upperBound, time)
         guard calls.count < BatchRequest.callsMax, bytes < Self.bytesMax, call.token == token,
@@ -70,7 +70,7 @@ final class CallBatch {
     /// Removes the calls whose results a ``HoldfastAPI/BatchResponse`` has, and passes each to `body` with its status and trailers.
     func take(_ response: UnsafeRawBufferPointer, _ body: (PendingCall, Status, Metadata) -> Void) {
         hasResults = true
-        // The calls of a malformed response end with the batch, as unknown.
+        // If the response is malformed, its calls end with the batch, and their outcome is unknown.
         try? response.forEachBatchElement { element throws(ProtobufError) in
             if let (place, message) = try BatchResult.success(in: element) {
                 guard let call = remove(at: Int(place)) else { return }

@@ -27,7 +27,7 @@ final class Channel: ConnectionHandler {
     private var owners: [CallID: Owner] = [:]
     /// The calls that are sent at the end of this turn.
     private var batches: [CallBatch] = []
-    /// False once the server has turned out not to know batches, as etcd does not.
+    /// False once the server has turned out not to support batches, as with etcd.
     private var takesBatches = true
     /// Whether the term of a response was reported since the last bytes arrived.
     private var hasReportedTerm = false
@@ -35,16 +35,16 @@ final class Channel: ConnectionHandler {
     private(set) var isReady = false
     /// Whether the router may send calls here.
     var isAdmitted = false
-    /// Whether the member was of a second site, or of the target of a migration, when it was last asked.
+    /// Whether the member belonged to a second site or to the target of a migration when it was last asked.
     private var isOfCopy = false
     var peer: SocketAddress { connection.peer }
-    /// Whether it may replace the connection of its link, and gets no calls until then.
+    /// Whether this connection is a candidate to replace the current one of its link. It gets no calls until it does.
     var isCandidate = false
     /// The member's ID, once a probe has returned it.
     var member: UInt64?
-    /// That of the last response about its cluster.
+    /// The header of the last response to ``askForCluster()``.
     private var header: ResponseHeader?
-    /// The first probe since the last bytes arrived, and when the member counts as silent.
+    /// When the first probe since the last received bytes was sent, and when the member counts as unresponsive.
     private var silence: (askedAt: Instant, endsAt: Instant)?
     private var closesWhenIdle = false
     private var isDirty = false
@@ -153,13 +153,14 @@ final class Channel: ConnectionHandler {
         markDirty()
     }
 
-    /// Small requests do not count: their responses arrive while later ones are sent.
+    /// The bytes of the large requests that are open on this connection. Small requests do not count, because their
+    /// responses arrive while later ones are sent.
     private var uploadBytes: Int {
         engine.calls.values.lazy.filter { $0.place?.channel === self }.map(\.request.message.count)
             .filter { $0 > 8 << 10 }.reduce(0, +)
     }
 
-    /// The only call that needs neither a login nor a leader, and names the cluster.
+    /// Requests the ID of the member's cluster, with the only call that needs neither a login nor a leader.
     func askForCluster() {
         var request = MigrationStatusRequest()
         request.serializable = true
@@ -171,7 +172,7 @@ final class Channel: ConnectionHandler {
         markDirty()
     }
 
-    /// Ends the open calls too.
+    /// Closes the connection, and ends its open calls.
     func close(_ reason: String) {
         retire(reason)
         _ = engine.schedule(after: .zero) { [connection] in connection.close() }
@@ -341,7 +342,8 @@ final class Channel: ConnectionHandler {
         }
     }
 
-    /// A probe needs a login, so until then the term comes from ``askForCluster()``.
+    /// Reports the Raft term to the router. A probe needs a login, so before the login the term comes from
+    /// ``askForCluster()``.
     func reportTerm() {
         guard isAdmitted, isInUse, let header else { return }
         engine.feed(.reached(endpoint, term: header.raftTerm, cluster: header.clusterID))
@@ -354,14 +356,16 @@ final class Channel: ConnectionHandler {
         let meaning = ErrorMeaning(status, trailers: grpc.received)
         let declined = meaning.declinedHealth
         guard !isCandidate else {
-            // An error about the login says nothing against the member.
+            // A login error does not mean that the member is unhealthy.
             let hasFailed = status.code == .deadlineExceeded || status.code == .unavailable
             return engine.decide(on: self, declined ?? (hasFailed ? .unable : found))
         }
-        // Either the member was reported as silent, or the response waits behind others.
+        // Ignore a timeout: either the member was already reported as unresponsive, or the response is queued behind
+        // others.
         guard status.code != .deadlineExceeded else { return }
         sickness = declined != nil ? status.message : found == .unable ? "it cannot serve now" : nil
-        // A member checks its health before the login. etcd does not, and states no class.
+        // A member checks its health before the login, so its login error proves that it is healthy. That is not true
+        // of etcd, which sends no error class.
         let isHealthy = meaning.errorClass == .logIn && grpc.received.first(ErrorClass.field) != nil
         if isHealthy, member == nil, engine.router.hasSeveralLinks { askForCluster() }
         guard status.code == .ok || declined != nil || isHealthy else {
@@ -390,7 +394,7 @@ final class Channel: ConnectionHandler {
     }
 
     private func follow(_ start: ResponseStart?, of call: PendingCall) {
-        // A second site serves the other methods too, before it takes over.
+        // Follow only responses to methods that a second site rejects. It serves the others even before it takes over.
         guard let start, call.request.method.needs.contains(.noMigration) else { return }
         engine.followed.take(start)
         if !engine.foreign.isEmpty { engine.foreign.remove(endpoint) }
@@ -406,7 +410,7 @@ final class Channel: ConnectionHandler {
         if status.code != .deadlineExceeded { call.cause = status.message }
         let start = call.result.flatMap { ResponseStart($0) }
         follow(start, of: call)
-        // A new term means that another member may lead.
+        // A new term means that the leader may have changed.
         if !hasReportedTerm, call.request.isWrite, let term = start?.header.raftTerm {
             hasReportedTerm = true
             engine.feed(.received(term: term))
@@ -417,7 +421,7 @@ final class Channel: ConnectionHandler {
             engine.foreign.insert(endpoint)
             if engine.foreign.count < engine.router.linkCount { end = .declined(.unable) }
         }
-        // Such a member has users of its own, so the login belongs to the cluster that serves.
+        // A second site or migration target has users of its own, so log in at the cluster that is in service.
         if isOfCopy, call.request.method == .authenticate,
             engine.channels.contains(where: { $0?.isAdmitted == true && $0?.isOfCopy == false })
         {

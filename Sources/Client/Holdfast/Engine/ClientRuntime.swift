@@ -15,7 +15,7 @@ final class ClientRuntime: Sendable {
     typealias Work = @Sendable (Engine?) -> Void
 
     private enum State {
-        /// The work submitted so far, and the calls that wait until the client runs.
+        /// The work that was submitted so far, and the calls that wait until the client runs.
         case unstarted([Work], waiting: [RoutedCallID: AsyncStream<Never>.Continuation])
         case running(LoopHandle, LoopConfined<Engine>)
         /// The error that prevented the client from running, if there was one.
@@ -50,12 +50,12 @@ final class ClientRuntime: Sendable {
         return header
     }
 
-    /// For a revision that the cluster no longer has, because it was set back.
+    /// Stops requiring a revision that the cluster no longer has, because it was set back.
     func forget(_ revision: Revision) {
         _ = seen.compareExchange(expected: revision.number, desired: 0, ordering: .acquiringAndReleasing)
     }
 
-    /// That of the last response; 0 before the first.
+    /// The cluster ID in the last response; 0 before the first response.
     var clusterID: UInt64 {
         get { cluster.load(ordering: .relaxed) }
         set { cluster.store(newValue, ordering: .relaxed) }
@@ -236,7 +236,7 @@ final class ClientRuntime: Sendable {
 
     func withdraw(_ ticket: RoutedCallID) { post { $0?.withdraw(ticket) } }
 
-    /// Makes the next call log in again, because the token of this one was rejected.
+    /// Makes the next call log in again, because the auth token of this call was rejected.
     func forgetToken(of ticket: RoutedCallID) {
         post { engine in
             if let engine, let call = engine.calls[ticket] { engine.login.forgetToken(of: call) }

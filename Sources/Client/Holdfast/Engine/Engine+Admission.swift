@@ -9,7 +9,8 @@ internal import Reactor
 
 /// A new connection gets calls only when ``ClusterMajority`` allows it.
 extension Engine {
-    /// Members that hang must not keep the client from the others for longer. One of two cannot outvote the other, so it gets less time.
+    /// How long a new connection waits for the other endpoints to report their cluster, so that members that hang do
+    /// not block the client. With two endpoints the wait is shorter, because one cannot outvote the other.
     private var admissionTimeout: Duration {
         min(.milliseconds(router.linkCount > 2 ? 500 : 250), configuration.requestTimeout / 4)
     }
@@ -38,7 +39,7 @@ extension Engine {
         }
     }
 
-    /// - Parameter cluster: nil if the member names none.
+    /// - Parameter cluster: nil if the member does not report a cluster identity.
     func identified(_ channel: Channel, as cluster: ClusterIdentity?) {
         guard channels[channel.endpoint.index] === channel else { return }
         majority?.identified(channel.endpoint, as: cluster)
@@ -58,9 +59,11 @@ extension Engine {
         }
     }
 
-    /// The error of all calls while the client has no cluster, and its endpoints do not say which to take.
+    /// The error for all calls while the client has not chosen a cluster, because its endpoints disagree and none has a
+    /// majority.
     ///
-    /// Ask for it only when a call is sent. Before an endpoint is admitted, one that has yet to respond may still make a majority.
+    /// Read it only when a call is sent. Until an endpoint is admitted, one that has not responded yet may still
+    /// complete a majority.
     var clusterConflict: HoldfastError? {
         guard !followed.isKnown, let (one, other) = majority?.conflict else { return nil }
         #if Mutations
@@ -83,7 +86,8 @@ extension Engine {
 }
 
 extension HoldfastClient {
-    /// The cluster of most endpoints, for commands that then choose one member. Nil for etcd, for a mirror, and without a quick response.
+    /// The cluster to which most endpoints belong, for commands that then choose one member. Nil for etcd, for a
+    /// mirror, and if no endpoint responds quickly.
     ///
     /// - Throws: only if the endpoints belong to separate clusters.
     package func clusterIdentity() async throws(HoldfastError) -> ClusterIdentity? {

@@ -31,7 +31,8 @@ extension Engine {
 
     /// Sends a call, with a request ID if it needs one.
     private func pass(_ call: PendingCall) {
-        // Only its ID can stop a late request of these, which would block other clients for as long as its session lives.
+        // These methods always get a request ID. Only the ID can stop a delayed request, which would otherwise block
+        // other clients for as long as its session lasts.
         let usesID =
             configuration.usesIdempotentWrites || call.request.method == .locksAcquire
             || call.request.method == .locksTake || call.request.method == .partitionsJoin
@@ -55,7 +56,7 @@ extension Engine {
     private func route(_ call: PendingCall) {
         let request = call.request
         invariant(call.id == nil || request.namedID == nil, "a write has one request ID")
-        // It waits for its lock, and must not keep later writes from getting their IDs meanwhile.
+        // A Take may wait long for its lock, and must not keep later writes from getting their request IDs meanwhile.
         if request.method == .locksTake, let id = call.id { numbering.giveUp(id) }
         let plan = CallPolicy(
             aim: request.prefersLeader || (request.isWrite && !login.usesLeaseToken(request.method))
@@ -128,7 +129,7 @@ extension Engine {
         if channels[endpoint.index]?.start(call, within: time) != true { wasNotSent(call) }
     }
 
-    /// Ends an attempt at a member that is sick, because another one is better.
+    /// Ends an attempt at an unhealthy member, so that the call can move to a healthier one.
     func abort(_ ticket: RoutedCallID) {
         guard let call = calls[ticket], call.place != nil else { return }
         cut(call, because: "the member is slow, or does not serve")
@@ -141,7 +142,7 @@ extension Engine {
         feed(.ended(call.ticket, .failed(isPassing: true, .unknown)))
     }
 
-    /// Ends an attempt that its connection did not take.
+    /// Ends an attempt that its connection did not accept.
     func wasNotSent(_ call: PendingCall) {
         (call.place, call.attempts) = (nil, call.attempts - 1)
         call.end = (Status(.unavailable, "the connection accepts no further requests"), Metadata())
@@ -180,7 +181,7 @@ extension Engine {
         if error.isOfOtherHistory { error = error.forReader(of: call.request.method) }
         if login.mustRenew(after: error, call) {
             guard !call.hasStreamed else {
-                // Its reader resumes it behind the last message.
+                // The reader of the stream resumes it after the last message.
                 error.code = .unavailable
                 return end(call, .failure(error))
             }
@@ -274,7 +275,8 @@ extension Engine {
             method: .authenticate, message: message, timeout: configuration.requestTimeout, grants: FencingContext())
         _ = beginOwn(request) { [unowned self] result in
             let waiting = login.responded(result)
-            // A member with authentication names the leader only to a user.
+            // Probe again: with authentication enabled, a member reports the leader only to a client that has logged
+            // in.
             if case .success = result { for case let channel? in channels where channel.isAdmitted { channel.ask() } }
             for (call, error) in waiting {
                 if let error { end(call, .failure(error)) } else { pass(call) }
@@ -294,7 +296,8 @@ extension Engine {
                 grants: FencingContext())
             let open = { [unowned self] in _ = beginOwn(request) { [unowned self] in opened($0) } }
             guard call.evictions > 1 else { return open() }
-            // Clients that ask again at once evict each other before any write arrives.
+            // Back off: clients that immediately requested new client IDs would evict each other before any write
+            // arrives.
             _ = schedule(after: Duration.milliseconds(2 << min(call.evictions, 7)).randomPart(atLeast: 0.1)) { open() }
         case .waits: return
         }

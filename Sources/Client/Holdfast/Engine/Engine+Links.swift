@@ -3,7 +3,7 @@ internal import LinuxSystem
 internal import Reactor
 internal import TLS
 
-/// Opens the connections of the links, and keeps a link for each address of a name.
+/// Opens connections. There is one link for each address to which an endpoint's name resolves.
 extension Engine {
     /// The endpoint as the user gave it, and the address if it has several.
     func name(of link: EndpointID) -> String {
@@ -13,11 +13,11 @@ extension Engine {
         return "\(text) (\(address))"
     }
 
-    /// Connects to the first of the link's addresses that accepts. A name is resolved each time.
+    /// Connects to the first of the link's addresses that accepts. A host name is resolved each time.
     ///
-    /// - Parameter isCandidate: whether the link keeps its present connection or attempt, unless this one is better.
+    /// - Parameter isCandidate: whether the link keeps its current connection or attempt, unless the new one is better.
     func connect(_ link: EndpointID, isCandidate: Bool = false) {
-        // A candidate has taken over, and waits for its admission.
+        // A candidate connection may have taken over the link, and be waiting for its admission.
         guard isCandidate || channels[link.index] == nil else { return }
         let text = configuration.endpoints[addresses.endpoint(of: link)]
         guard var destination = Destination(endpoint: text) else {
@@ -38,7 +38,8 @@ extension Engine {
         options.lastKnown = addresses.addresses(of: link).first
         options.doubtful = doubtful[link, default: []]
         if isCandidate, let peer = channels[link.index]?.peer { options.doubtful.add(peer) }
-        // A load balancer may have chosen a member that is gone. TCP would repeat its SYN to that one; a new attempt gets another.
+        // A load balancer may have chosen a member that is gone. TCP would retransmit its SYN to that member, while a
+        // new attempt gets another.
         let timeouts = isCandidate ? connectTimeouts[link] ?? 0 : connectTimeouts.removeValue(forKey: link) ?? 0
         let endpoint = addresses.endpoint(of: link)
         if configuration.retries {
@@ -66,7 +67,8 @@ extension Engine {
         if !isCandidate { attempts[link] = attempt }
     }
 
-    /// Keeps the better one of a link's connection and a candidate, which has responded to its first probe.
+    /// Keeps the better of two connections: the link's current one, or a candidate that has responded to its first
+    /// probe.
     func decide(on candidate: Channel, _ health: MemberHealth) {
         let link = candidate.endpoint
         guard !isClosed, router.prefers(health, of: candidate.member, over: link) else {
@@ -83,7 +85,7 @@ extension Engine {
         beginAdmission(of: candidate)
     }
 
-    /// Takes the addresses of a link's name, and returns those of the link.
+    /// Records the addresses to which a link's name resolves, and returns those that belong to this link.
     private func take(_ found: [SocketAddress], for link: EndpointID) -> [SocketAddress] {
         guard !isClosed else { return [] }
         let added = addresses.take(found, for: link) { if case .v4 = $0.host { 4 } else { 6 } }

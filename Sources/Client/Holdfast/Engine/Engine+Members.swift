@@ -57,7 +57,7 @@ extension Engine {
         }
     }
 
-    /// Takes the response to a probe, and returns what it says about the member. etcd declines no probe.
+    /// Handles the response to a probe, and returns the member's health. etcd never declines a probe.
     func learn(from message: UnsafeRawBufferPointer, _ channel: Channel) -> MemberHealth {
         guard let status = try? StatusResponse(decoding: message, limits: .response), let header = status.header
         else { return .serving }
@@ -99,7 +99,7 @@ extension Engine {
         }
     }
 
-    /// Tells whether any endpoint accepts a connection, whatever it would speak there.
+    /// Reports whether any endpoint accepts a connection, whatever its protocol.
     func probe(_ deliver: @escaping (Bool) -> Void) {
         let destinations = configuration.endpoints.compactMap { Destination(endpoint: $0) }
         var (left, isAccepted) = (destinations.count, false)

@@ -21,14 +21,14 @@ final class Engine {
     /// Nil until there are two links.
     var majority: ClusterMajority?
     var followed = FollowedCluster()
-    /// The endpoints that have rejected this client as one of another cluster, since they were connected.
+    /// The endpoints that have rejected this client since they were connected, because it belongs to another cluster.
     var foreign: Set<EndpointID> = []
     var channels: [Channel?]
     /// Addresses that accepted a connection but never responded, the latest one last.
     var doubtful: [EndpointID: DoubtfulAddresses] = [:]
     /// How many attempts to connect have timed out in a row.
     var connectTimeouts: [EndpointID: Int] = [:]
-    /// Connections that get no new calls: former ones until their calls have ended, and candidates.
+    /// Connections that get no new calls: replaced ones, until their calls have ended, and candidates.
     var retired: [Channel] = []
     /// The attempts of the links that have no connection yet.
     var attempts: [EndpointID: DestinationAttempt] = [:]
@@ -81,13 +81,14 @@ final class Engine {
         keepers[lease]?.end(after: time, because: reason)
     }
 
-    /// Revokes the lease of a lost session as soon as the cluster responds. No lease expires in an outage, so its locks would stay for most of a TTL after it.
+    /// Revokes the lease of a lost session as soon as the cluster responds. No lease expires during an outage, so its
+    /// locks would otherwise stay for most of a TTL afterwards.
     func revoke(_ lease: LeaseID, _ backoff: Backoff = Backoff(from: .milliseconds(200))) {
         let request = CallRequest(
             method: .leaseRevoke, message: LeaseRevokeRequest(id: lease.number).encoded(), timeout: .seconds(3_600),
             isWrite: true, takesID: false, grants: FencingContext())
         _ = beginOwn(request) { [weak self] result in
-            // A full disk, for example, rejects it.
+            // Retry after a temporary error, such as a full disk.
             guard case .failure(let error) = result, error.isPassing else { return }
             var backoff = backoff
             let pause = backoff.next()
@@ -146,7 +147,7 @@ final class Engine {
         feed(.tick)
     }
 
-    /// Gives the client ID back first. If that takes too long, the cluster removes it later by itself.
+    /// Releases the client ID, and then stops. If the release takes too long, the cluster removes the ID later.
     func stop() {
         guard router.isReached, let client = numbering.close() else { return loop.stop() }
         var message = CloseRequest()
@@ -155,7 +156,7 @@ final class Engine {
             method: .operationsClose, message: message.encoded(), timeout: Self.closeTimeout, isRepeatable: true,
             grants: FencingContext())
         _ = beginOwn(request) { [unowned self] _ in loop.stop() }
-        // A new login would have the timeout of ordinary requests.
+        // Limit the wait here, because a new login would have the timeout of ordinary requests.
         loop.schedule(after: Self.closeTimeout) { [unowned self] in loop.stop() }
     }
 

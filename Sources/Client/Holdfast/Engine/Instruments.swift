@@ -2,14 +2,14 @@ package import ClientCore
 
 /// What the simulation attaches to clients, also to those that a command creates.
 package struct Instruments: Sendable {
-    /// Those of clients whose configuration is created in this task.
+    /// The instruments of clients whose configuration is created in this task.
     @TaskLocal package static var current = Instruments()
 
     package let observer: (any CallObserver)?
     let faults: (any CallFaultSource)?
     private let sliceMax: Int
 
-    /// - Parameter sliceMax: lowers the sizes of pages and batches, so that few keys make many.
+    /// - Parameter sliceMax: limits the size of pages and batches, so that a few keys fill many of them.
     package init(observer: (any CallObserver)? = nil, faults: (any CallFaultSource)? = nil, sliceMax: Int = .max) {
         (self.observer, self.faults, self.sliceMax) = (observer, faults, sliceMax)
     }

@@ -8,12 +8,14 @@ internal import EtcdAPI
 internal import Protobuf
 internal import Reactor
 
-/// Renews one lease, on the client's thread: renewals are on time even if all threads of the program's tasks are blocked.
+/// Renews one lease, on the client's thread: renewals are on time even if all threads of the program's tasks are
+/// blocked.
 ///
-/// It suspends the session when no renewal is in time, and begins the next one: see ``LeaseState``.
+/// It suspends the session when no renewal is in time, and begins a new session after the next renewal: see
+/// ``LeaseState``.
 final class LeaseKeeper {
     private unowned let engine: Engine
-    /// The latest one.
+    /// The latest session of the lease.
     private var session: Session
     private var isSuspended: Bool
     private var timer: TimerID?
@@ -65,7 +67,8 @@ final class LeaseKeeper {
         #if Mutations
             if hasMutation(.renewalWaitsAtFollower) { return }
         #endif
-        // With a slow leader every member is slow, so calls stay open. The second takes the shortest way, and the third tries all members.
+        // Send further renewals, and keep the earlier calls open, because with a slow leader every member is slow. The
+        // second renewal goes directly to the leader, and the third tries all members.
         unlessRenewed(within: session.timeToLive / 20) { [unowned self] in
             unlessRenewed(within: session.timeToLive / 8) { [unowned self] in send(attemptFor: session.timeToLive / 5) }
             send(attemptFor: session.timeToLive, prefersLeader: true)

@@ -3,8 +3,8 @@ internal import EtcdAPI
 internal import HoldfastAPI
 internal import Protobuf
 
-/// The authentication token of the user. The client requests it with the first call, and again when it is no longer
-/// valid; calls wait in the meantime.
+/// The auth token of the user. The client requests it with the first call, and again when it is no longer valid; calls
+/// wait in the meantime.
 struct Login {
     enum Admission {
         case ready
@@ -24,7 +24,8 @@ struct Login {
     /// A new token can be invalid by the time of the retry: users changed again, or the retry went to an etcd member that restarted.
     static let renewalsMax = 10
 
-    /// Sent while authentication is off. Without a token, calls would run as the user of the certificate once it is enabled.
+    /// The auth token that is sent while authentication is off. Without one, calls would run as the user of the client
+    /// certificate once authentication is enabled.
     private static let placeholder = "none"
 
     /// Whether the client has a certificate too.
@@ -33,10 +34,11 @@ struct Login {
     private var state = State.unknown
     private var waiting: [PendingCall] = []
     private var isPasswordRejected = false
-    /// The token of the last grant or renewal of a lease.
+    /// The auth token of the last grant or renewal of a lease.
     private var leaseToken: String?
 
-    /// It is kept until there is a new one: a call that is repeated without a token would run as the user of the client's certificate.
+    /// The auth token. It is kept until there is a new one, because a call that is retried without one would run as the
+    /// user of the client's certificate.
     private(set) var token: String?
 
     /// etcd 3.4 rejects a login that carries a token which is no longer valid.
@@ -44,7 +46,8 @@ struct Login {
         method == .authenticate ? nil : usesLeaseToken(method) ? leaseToken : token
     }
 
-    /// After a new password, members renew and revoke a lease with the token that they have seen for it. The call tries one after the other.
+    /// Whether a call uses ``leaseToken``. After a password change the login fails, but members still renew and revoke
+    /// a lease with the auth token that they have seen for it. The call tries one member after the other.
     func usesLeaseToken(_ method: AnyMethod) -> Bool {
         isPasswordRejected && (method == .leaseKeepAlive || method == .leaseRevoke) && leaseToken != nil
     }
@@ -93,7 +96,8 @@ struct Login {
         }
     }
 
-    /// Whether a call was rejected only because of its token, and is worth a retry with a new one. The next call then requests the token.
+    /// Whether a call was rejected only because of its auth token, and should be retried with a new one. The next call
+    /// then requests the token.
     mutating func mustRenew(after error: HoldfastError, _ call: PendingCall) -> Bool {
         guard error.errorClass == .logIn, call.request.method != .authenticate else { return false }
         call.staleRun = (call.attempts == call.staleRun.lastAttempt + 1 ? call.staleRun.count + 1 : 1, call.attempts)

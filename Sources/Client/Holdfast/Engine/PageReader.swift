@@ -40,7 +40,7 @@ final class PageReader: ConnectionHandler {
 
     /// The body of a complete response.
     ///
-    /// - Parameter isProbe: whether the status 503 has a page too.
+    /// - Parameter isProbe: whether a response with the status 503 counts as a page too.
     static func page(in response: [UInt8], isProbe: Bool = false) throws(HoldfastError) -> [UInt8] {
         let head = Array("\r\n\r\n".utf8)
         guard response.starts(with: Array("HTTP/1.".utf8)),

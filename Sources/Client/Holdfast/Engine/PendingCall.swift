@@ -7,14 +7,14 @@ internal import HoldfastAPI
 final class PendingCall {
     enum Attempt {
         case alone(CallID)
-        /// With its place in the batch.
+        /// The batch, and the call's index in it.
         case inBatch(CallBatch, Int)
     }
 
     let ticket: RoutedCallID
     let request: CallRequest
     var id: RequestIDAllocator.ID?
-    /// Those that a member may have executed.
+    /// The number of attempts that a member may have executed.
     var attempts = 0
     var patience = CallRouter.Patience.waits
     /// When the first attempt was sent, on the clock of sessions.
@@ -25,20 +25,21 @@ final class PendingCall {
     var result: [UInt8]?
     /// How the last attempt ended.
     var end: (status: Status, trailers: Metadata)?
-    /// The message of the last attempt that did not end only because its time was up.
+    /// The error message of the last attempt that failed for another reason than a timeout.
     var cause: String?
     /// Receives the messages of a stream; nil for other calls.
     let inbox: StreamInbox?
-    /// Whether the inbox has got a message. The same request would then deliver it again.
+    /// Whether the inbox has received a message. A retry of the same request would then deliver it again.
     var hasStreamed = false
-    /// The user's authentication token in the last attempt.
+    /// The auth token of the last attempt.
     var token: String?
-    /// How often the call was rejected because of its token.
+    /// How often the call was rejected because of its auth token.
     var staleTokens = 0
-    /// How many of the last attempts were rejected so, and the number of the last. A call that waits for days meets many expired tokens.
+    /// How many attempts in a row were rejected because of their auth token, and the number of the last one. The total
+    /// is no use as a limit, because many tokens expire during a call that waits for days.
     var staleRun = (count: 0, lastAttempt: 0)
-    /// Whether an attempt that the router does not know may have been applied: one before the last such rejection,
-    /// or one of another call with the same ID of the application.
+    /// Whether an attempt that the router does not track may have been applied: one before the last rejection of an
+    /// auth token, or one of another call with the same request ID of the application.
     var mayHaveBeenApplied: Bool
     let deliver: (CallResult) -> Void
     var observation: (any CallObservation)?
@@ -79,7 +80,7 @@ final class PendingCall {
 extension Metadata {
     mutating func append(_ patience: CallRouter.Patience) {
         guard patience != .waits else { return }
-        // etcd knows only this one.
+        // `hasleader` is the only requirement that etcd supports.
         if first("hasleader") == nil { append("hasleader", "true") }
         if patience == .failsOver { append(Failover.field, "1") }
     }

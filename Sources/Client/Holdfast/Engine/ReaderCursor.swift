@@ -3,8 +3,8 @@ internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
 
-/// The cursor of one sequence of reads. A call beside an open stream needs a ``copy()``: its response would otherwise stand for
-/// responses of the stream that are still to be taken.
+/// The cursor of one sequence of reads. A call that runs beside an open stream needs a ``copy()``. Otherwise its
+/// response would advance the cursor past responses of the stream that the reader has not consumed yet.
 package final class ReaderCursor: Sendable {
     private let position: Mutex<ReadPosition>
     private let acceptsRestore: Bool
@@ -26,7 +26,7 @@ package final class ReaderCursor: Sendable {
         self.acceptsRestore = acceptsRestore
     }
 
-    /// It covers every response that was taken. Store it with their data.
+    /// The cursor as text. It covers every response that was consumed, so store it together with their data.
     package var text: String { position.withLock { $0.text } }
 
     package func copy() -> ReaderCursor {
@@ -35,7 +35,7 @@ package final class ReaderCursor: Sendable {
 
     package func clear() { position.withLock { $0 = ReadPosition() } }
 
-    /// For a reader with several streams: the one that has come furthest counts.
+    /// Advances to `other` if that is further. For a reader with several streams.
     func include(_ other: ReaderCursor) {
         let other = other.position.withLock { $0 }
         position.withLock { if other.revision >= $0.revision { $0 = other } }
@@ -43,7 +43,7 @@ package final class ReaderCursor: Sendable {
 
     var revision: Int64 { position.withLock { $0.revision } }
 
-    /// Whether the server sends no cursors, as etcd.
+    /// Whether the client computes the cursor itself, because the server sends none, as with etcd.
     package var isOwn: Bool { position.withLock { $0.isOwn } }
 
     /// The value of the call's metadata.
@@ -64,19 +64,21 @@ package final class ReaderCursor: Sendable {
 }
 
 extension HoldfastClient {
-    /// The same client, whose calls and streams all send the cursor and advance it. They fail if the cluster does not continue it.
+    /// A copy of this client whose calls and streams all send the cursor and advance it. They fail if the cluster's
+    /// history does not continue the cursor.
     package func reading(_ cursor: ReaderCursor?) -> HoldfastClient {
         var client = self
         client.reader = cursor
         return client
     }
 
-    /// For several calls that make one read. After a restore their revisions are compacted, so that needs no error of its own.
+    /// A client with a cursor, for several calls that form one read. The cursor accepts a restore, because the
+    /// revisions of such a read are compacted then and it fails anyway.
     var withReader: HoldfastClient { reader == nil ? reading(ReaderCursor(acceptsRestore: true)) : self }
 }
 
 extension HoldfastError {
-    /// Gives the rejection of a cursor the code that readers of this method expect for a gap.
+    /// Converts the rejection of a cursor into the error code that readers of this method expect for a gap.
     func forReader(of method: AnyMethod) -> HoldfastError {
         var error = self
         error.code =

@@ -6,7 +6,8 @@ package import ClientCore
 internal import HoldfastAPI
 internal import Synchronization
 
-/// The loop of relays, `make-mirror` and change feeds. Each attempt begins at the stored position, and asks the source whether it continues.
+/// The loop of relays, `make-mirror` and change feeds. Each attempt begins at the stored position, and checks that the
+/// source's history continues it.
 enum ReaderLoop {
     /// Runs `attempt` until it returns. It waits and starts again after an outage, and after a conflict with another process.
     ///
@@ -28,19 +29,20 @@ enum ReaderLoop {
 }
 
 extension ReaderStop.Source {
-    /// What the rejection of a cursor means; nil for another error.
+    /// Classifies the rejection of a cursor; nil for any other error.
     package init?(_ error: HoldfastError) {
         guard error.isOfOtherHistory else { return nil }
         self = error.isOfRestore ? .restored : .diverged
     }
 }
 
-/// The key with the position of a copy, in its destination. Each write requires the value that this process knows,
-/// so any number of processes may run the same copy.
+/// The key in the destination that stores the position of a copy. Each write is conditional on the value that this
+/// process last saw, so any number of processes may run the same copy.
 package final class StoredPosition: Sendable {
     /// How often an idle copy looks for a restore of its destination.
     static let checkInterval = Duration.seconds(2)
-    /// Ends an attempt. Only the start of the next one decides whether the copy can go on.
+    /// The error that ends an attempt when the position has changed. The next attempt decides at its start whether the
+    /// copy can continue.
     package static let outdated = HoldfastError(
         .conflict, .notApplied, "the position has changed", cause: .outdatedPosition)
 
@@ -50,7 +52,7 @@ package final class StoredPosition: Sendable {
 
     package init(_ key: Key, in client: HoldfastClient) { (self.key, self.client) = (key, client) }
 
-    /// What this process has read or written last.
+    /// The value that this process has read or written last.
     package var known: Value? {
         get { value.withLock { $0 } }
         set { value.withLock { $0 = newValue } }
@@ -75,7 +77,7 @@ package final class StoredPosition: Sendable {
                 try await client.run(attempt, until: { await self.supervise(regularly) }).get()
             }
         } atStop: { stop in
-            // Another process may have passed what this one has found missing.
+            // Check the position first: another process may already have copied the data that this one found missing.
             guard try await read() == known else { throw Self.outdated }
             throw explain(stop)
         } atRetry: { error in
@@ -85,7 +87,7 @@ package final class StoredPosition: Sendable {
         }
     }
 
-    /// A busy copy notices another position at its next write.
+    /// Checks the position regularly for an idle copy. A busy copy notices a changed position at its next write.
     private func supervise(_ regularly: () async -> HoldfastError?) async -> HoldfastError? {
         while true {
             let before = known

@@ -46,7 +46,7 @@ struct RequestIDAllocator {
         switch state {
         case .unsupported: return .unsupported
         case .open(var numbers):
-            // Without this, its numbers would be copied.
+            // Drop the enum's reference to `numbers`, so that the mutation does not copy it.
             state = .opening
             let next = numbers.next()
             state = .open(numbers)
@@ -95,7 +95,8 @@ struct RequestIDAllocator {
         return numbers.client
     }
 
-    /// The cluster no longer knows the client ID of this write. All writes under way learn that, and only the first gets a new one.
+    /// Drops a client ID that the cluster no longer knows. All writes in flight report that, but only the first report
+    /// causes a new ID to be requested.
     mutating func forget(_ id: ID) {
         #if Mutations
             if hasMutation(.eachWriteOpensClientID) { state = .unopened }
@@ -118,7 +119,7 @@ struct RequestIDAllocator {
 
     mutating func remove(_ ticket: RoutedCallID) { waiting.removeAll { $0.ticket == ticket } }
 
-    /// A write of an earlier client ID changes nothing: the present one uses the same numbers again.
+    /// Ignores a write of an earlier client ID, because the current client ID reuses the same sequence numbers.
     private mutating func change(of id: ID, _ body: (inout RequestSequence) -> Void) {
         guard case .open(var numbers) = state, numbers.client == id.client else { return }
         state = .opening

@@ -10,7 +10,8 @@ internal import Synchronization
 
 /// A stream that resumes on another member when it fails.
 ///
-/// For one reader. It waits while no member is reachable, and ends if the cluster does not continue its cursor.
+/// For one reader. It waits while no member is reachable, and ends if the cluster has a history that does not continue
+/// its cursor.
 final class ResumingStream<Course: StreamProgress>: Sendable {
     private struct State {
         var course: Course
@@ -21,7 +22,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
     }
 
     let client: HoldfastClient
-    /// That of the responses that the stream has delivered.
+    /// The cursor of the responses that the stream has delivered.
     let cursor: ReaderCursor
     private var runtime: ClientRuntime { client.runtime }
     private let method: AnyMethod
@@ -118,7 +119,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
         open(within: end.map { HoldfastClock().now.duration(to: $0) } ?? .seconds(1 << 30))
     }
 
-    /// Opens the stream again with a new token.
+    /// Opens the stream again with a new auth token.
     func logInAgain() async throws(HoldfastError) {
         if let stream = state.withLock({ $0.stream }) { runtime.forgetToken(of: stream.ticket) }
         try await beginAgain()

@@ -57,7 +57,7 @@ final class StreamInbox: Sendable {
         return mustPause
     }
 
-    /// Makes a message that was taken the next one again.
+    /// Returns a message to the front of the inbox.
     func putBack(_ message: [UInt8]) {
         contents.withLock { contents in
             contents.messages.insert(message, at: contents.head)

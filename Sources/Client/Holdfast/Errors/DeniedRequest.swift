@@ -1,6 +1,7 @@
 package import EtcdAPI
 
-/// A request for which the user lacks a permission. The cluster does not say which, because its message is etcd's.
+/// A request for which the user lacks a permission. The cluster does not report which permission, because it uses
+/// etcd's error message.
 package struct DeniedRequest: Sendable {
     package var method: AnyMethod
     package var message: [UInt8]

@@ -4,7 +4,7 @@ internal import Protobuf
 struct ErrorDetails {
     private(set) var reason = ""
     private(set) var current: Int64?
-    /// The changes of the request, counted from 1, that have met another owner.
+    /// The numbers, counted from 1, of the request's changes whose value has another owner.
     private(set) var takenParts: [Int] = []
 
     /// Nil if there is no `ErrorInfo` or the bytes are malformed. The status alone is then sufficient.

@@ -47,12 +47,13 @@ extension HoldfastError {
 }
 
 extension HoldfastError {
-    /// Whether calls that go on until they are cancelled wait for its end: an outage, an overload, a quota or a lack of space.
+    /// Whether the error is temporary: an outage, an overload, a quota or a lack of space. Long-running calls wait
+    /// until it ends.
     package var isPassing: Bool {
         #if Mutations
             if code == .resourceExhausted, hasMutation(.fullDiskEndsCampaign) { return false }
         #endif
-        // The cluster has made room for other clients while a write was repeated. The next one gets a new client ID.
+        // The cluster has evicted the client ID while a write was being retried. The next write gets a new client ID.
         if code == .requestForgotten { return request?.isNamed == false }
         return isOutage || errorClass.action == .wait
     }
@@ -66,7 +67,7 @@ extension HoldfastError {
     /// Whether the request has more bytes than the member or gRPC accepts.
     package var isTooLarge: Bool { errorClass == .tooLarge }
 
-    /// Whether the parts of the request might be accepted.
+    /// Whether the request might be accepted if it is split into smaller ones.
     package var needsSplit: Bool { errorClass.action == .split }
 
     /// Whether the cluster's data does not continue what a reader has seen.

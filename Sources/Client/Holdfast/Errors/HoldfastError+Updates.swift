@@ -1,4 +1,5 @@
 extension HoldfastError {
-    /// Whether a method `Update` has failed because the cluster is below feature level 7, or its member of an earlier release.
+    /// Whether an `Update` method has failed because the cluster is below feature level 7, or the member runs an
+    /// earlier release.
     package var lacksUpdates: Bool { code == .unsupported || lacksFeatureLevel }
 }

@@ -12,7 +12,7 @@ public struct HoldfastError: Error, Sendable {
         case unknown
     }
 
-    /// Tells apart errors that the client finds itself, and that have the same code.
+    /// Distinguishes errors that the client detects itself and that have the same code.
     package enum Cause: Sendable {
         /// No renewal of a lease was confirmed in time. The lease may still exist.
         case unconfirmedLease
@@ -42,9 +42,9 @@ public struct HoldfastError: Error, Sendable {
     public var holders: [LockRequest] = []
     /// Set when a wait for a lock ends with ``Code/timedOut``, and the cluster has confirmed that others are ahead.
     package var isLockBusy = false
-    /// Such as `the destination`, in a command with two clusters.
+    /// In a command with two clusters: the one that the error came from, such as `the destination`.
     package var clusterRole: String?
-    /// Set for ``Code/taken``: the changes of the request, counted from 1, that have met another owner.
+    /// Set for ``Code/taken``: the numbers, counted from 1, of the request's changes whose value has another owner.
     var takenParts: [Int] = []
     /// Set for ``Code/permissionDenied``.
     package var denied: DeniedRequest?
@@ -68,7 +68,8 @@ extension HoldfastError: CustomStringConvertible {
         return codeAndMessage + meaning
     }
 
-    /// The code appears once, although the messages of registries begin with it.
+    /// The code and the message. The code is not repeated if the message already begins with it, as those of registries
+    /// do.
     package var codeAndMessage: String {
         let prefix = "holdfast: \(code): "
         return "\(code): \(message.hasPrefix(prefix) ? String(message.dropFirst(prefix.count)) : message)"

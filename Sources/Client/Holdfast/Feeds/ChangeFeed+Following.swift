@@ -8,23 +8,28 @@ internal import LinuxSystem
 internal import Synchronization
 
 extension ChangeFeed {
-    /// After a crash the batches of so much time come again, besides the last one.
+    /// Batches within this time may share one commit. After a crash they are delivered again, in addition to the last
+    /// batch.
     private static let sharedCommitTime = Duration.milliseconds(100)
 
-    /// Reads the feed until the task is cancelled or a closure throws. It waits through outages, and starts from a snapshot whenever it must.
+    /// Reads the feed until the task is cancelled or a closure throws. It waits through outages, and starts from a
+    /// snapshot whenever it must.
     ///
-    /// Of several processes one follows, and the others wait for the lock `holdfast/feeds/NAME`. The writes of both closures carry its token, and they
-    /// are cancelled when it is lost. The user needs the permission `readwrite --feed NAME`, and must be able to read the keys.
+    /// If several processes call this, one follows the feed, and the others wait for the lock `holdfast/feeds/NAME`.
+    /// The writes of both closures carry its token, and they are cancelled when it is lost. The user needs the
+    /// permission `readwrite --feed NAME`, and must be able to read the keys.
     ///
-    /// Writes wait for the rate of a quota, also those of the closures.
+    /// Writes that exceed a quota's rate limit wait instead of failing, also those of the closures.
     ///
     /// - Parameters:
     ///   - timeToLive: the time until another process continues after this one has failed.
-    ///   - rebuild: replaces everything that is derived from the keys. Runs at first, and when the feed has fallen too far behind.
-    ///   - apply: processes the next changes. What it adds to the operations is written together with the new position, so it takes effect exactly once.
-    ///     Its other effects happen at least once: after a failure the changes since the last commit come again.
-    ///     If the operations are too much for one transaction, it gets the changes again in parts, which may divide a revision.
-    ///     Batches without operations that follow each other within 100 ms share a commit.
+    ///   - rebuild: replaces everything that is derived from the keys. Runs at first, and when the feed has fallen too
+    ///     far behind.
+    ///   - apply: processes the next changes. What it adds to the operations is written together with the new position,
+    ///     so it takes effect exactly once. Its other effects happen at least once: after a failure the changes since
+    ///     the last commit are delivered again. If the operations do not fit into one transaction, it gets the changes
+    ///     again in parts, which may divide a revision. Batches without operations that follow each other within 100 ms
+    ///     share a commit.
     public func follow(
         timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
         rebuild: (KeyPages) async throws -> Void,
@@ -52,7 +57,8 @@ extension ChangeFeed {
         }
     }
 
-    /// Fails if the feed exists for other keys. A follower that waits for the lock would notice that only when it has to take over.
+    /// Fails if the feed exists with another key range. Without this check, a standby would notice that only when it
+    /// has to take over.
     package func checkRange() async throws(HoldfastError) {
         do throws(HoldfastError) { _ = try await position() } catch {
             if error.code == .failedPrecondition { throw error }
@@ -65,7 +71,8 @@ extension ChangeFeed {
         _ body: (HeldLock, Session) async throws -> Void
     ) async throws {
         try await client.repeatingAfterLoss(isolation: isolation) {
-            // Another process may get the lock, and does not know what this one has delivered.
+            // Check before waiting for the lock: another process may get it, and would not know what this one has
+            // delivered.
             do throws(HoldfastError) {
                 if delivered.text.withLock({ !$0.isEmpty }) { try await checkDelivered() }
             } catch {
@@ -137,7 +144,7 @@ extension ChangeFeed {
         client.configuration.log(.warning, "a change feed starts again", ["feed": name, "reason": error.message])
     }
 
-    /// Repeats a commit while the store or a quota is full, so that the work before it is not repeated.
+    /// Retries a commit while the store or a quota is full, so that the work before the commit is not done again.
     private func whenThereIsRoom(
         isFinal: Bool, isolation: isolated (any Actor)? = #isolation, _ commit: () async throws(HoldfastError) -> Void
     ) async throws(HoldfastError) {
@@ -173,7 +180,8 @@ extension ChangeFeed {
             }
         } catch {
             guard let uncommitted else { throw error }
-            // A follower that always fails at the same change would otherwise repeat the batches before it.
+            // Commit the finished batches. Otherwise a follower that always fails at the same change would process them
+            // again each time.
             try? await HoldfastClient.finishingRequests { () throws(HoldfastError) in
                 try await changes.commit(uncommitted)
             }
@@ -181,9 +189,10 @@ extension ChangeFeed {
         }
     }
 
-    /// Commits the batch as a whole, or in parts that the cluster accepts. Its limits are not known here.
+    /// Commits the batch as a whole, or in parts that the cluster accepts. The client does not know the cluster's
+    /// limits.
     ///
-    /// - Returns: false if it has left the commit to the next batch.
+    /// - Returns: false if the commit is deferred to the next batch.
     private func process(
         _ batch: WatchEventBatch, of changes: FeedChanges, isFinal: Bool, mayShare: () -> Bool,
         isolation: isolated (any Actor)? = #isolation,
@@ -228,7 +237,7 @@ extension ChangeFeed {
 }
 
 extension ArraySlice<WatchEvent> {
-    /// Whole revisions, or the beginning of one that has more events.
+    /// The first events, at most `count`: whole revisions, or the beginning of a revision that has more events.
     fileprivate func part(atMost count: Int) -> Self {
         guard let beyond = dropFirst(count).first?.revision, first?.revision != beyond else { return prefix(count) }
         return prefix { $0.revision < beyond }

@@ -16,8 +16,8 @@ public struct ChangeFeed: Sendable {
     let client: HoldfastClient
     let delivered = DeliveredCursor()
 
-    /// Covers all that the feed has delivered in this process. A cluster that is set back has an earlier position,
-    /// but what was derived from its lost data may remain. Only this process knows of that.
+    /// A cursor for everything that the feed has delivered in this process. A cluster that is set back has an earlier
+    /// position, but data derived from its lost changes may remain. Only this cursor reveals that.
     final class DeliveredCursor: Sendable {
         let text = Mutex("")
     }
@@ -130,7 +130,7 @@ public struct ChangeFeed: Sendable {
         return try await client.withoutPrefix.delete(.key(key)).content > 0
     }
 
-    /// What the key of the position says.
+    /// The decoded contents of the position's key.
     struct Stored {
         /// Nil if the feed needs a snapshot.
         var position: Revision?
@@ -150,7 +150,8 @@ public struct ChangeFeed: Sendable {
                 .failedPrecondition, .notApplied,
                 "feed \(name) exists for other keys: delete it, or choose another name")
         }
-        // A commit comes after the changes that it covers. That is all that shows about a position without a cursor.
+        // A commit has a higher revision than the changes that it covers. That is the only check for a position without
+        // a cursor.
         var isOwn = position.revision < found.modRevision
         if isOwn { isOwn = try await client.withoutPrefix.continues(ReaderCursor(position.cursor), key) }
         #if Mutations
@@ -214,7 +215,7 @@ public struct FeedStatus: Hashable, Sendable {
     public var position: Revision
     /// The number of revisions after the position, whichever keys they changed.
     public var lag: Int64
-    /// Whether the position is from before a restore, or of another cluster. The lag says nothing then.
+    /// Whether the position is from before a restore, or of another cluster. The lag has no meaning then.
     package var isOfOtherHistory = false
 }
 
@@ -224,7 +225,8 @@ extension HoldfastClient {
         ChangeFeed(name: name, range: range, client: self)
     }
 
-    /// Returns the feeds that the user may read, ordered by name. Every key that delays compaction is among them; one that no reader wrote has an empty range.
+    /// Returns the feeds that the user may read, ordered by name. The list includes every position key that delays
+    /// compaction. A key that no feed reader wrote is listed with an empty range.
     public func changeFeeds() async throws(HoldfastError) -> [FeedStatus] {
         let start = FeedPosition.prefix + Array(prefix.utf8)
         let found = try await withoutPrefix.readableKeys(beginningWith: start)
@@ -245,7 +247,9 @@ extension HoldfastClient {
         }
     }
 
-    /// - Parameter key: one that the user may read.
+    /// Whether the cluster's history continues the cursor.
+    ///
+    /// - Parameter key: any key that the user may read.
     fileprivate func continues(_ cursor: ReaderCursor, _ key: Key) async throws(HoldfastError) -> Bool {
         do throws(HoldfastError) { _ = try await reading(cursor).count(.key(key)) } catch {
             guard error.isOfOtherHistory else { throw error }
@@ -256,7 +260,8 @@ extension HoldfastClient {
 }
 
 extension Transaction.Operations {
-    /// A batch may change a key several times, and so may what is derived from it. A transaction cannot.
+    /// A batch may change a key several times, and so may the operations derived from it. A transaction may write each
+    /// key only once.
     fileprivate mutating func keepLastWriteOfEachKey() {
         #if Mutations
             let isReversed = requests.count > 1 && hasMutation(.feedKeepsFirstWrite)

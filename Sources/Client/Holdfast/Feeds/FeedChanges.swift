@@ -6,23 +6,25 @@ internal import Bytes
 internal import HoldfastAPI
 internal import Synchronization
 
-/// The changes of a ``ChangeFeed`` after its position, in batches of whole revisions. The sequence ends only with an error.
-/// For one reader, whose next loop continues where the last one ended.
+/// The changes of a ``ChangeFeed`` after its position, in batches of whole revisions. The sequence ends only with an
+/// error. Use it from one task at a time. A new loop continues where the last one ended.
 ///
-/// A batch has the changes that have arrived: at most 100 events, unless one revision has more. A batch without events says that only other keys have changed: commit it too.
+/// A batch has the changes that have arrived: at most 100 events, unless one revision has more. A batch without events
+/// means that only other keys have changed: commit it too.
 public final class FeedChanges: AsyncSequence, Sendable {
     public typealias Element = WatchEventBatch
     public typealias Failure = HoldfastError
 
-    /// So that a commit can have one write for each event.
+    /// The limit is low enough that a commit can have one write for each event.
     static let eventsMax = 100
-    /// Progress without events is delivered after this many revisions, or a compaction. Each commit is a revision itself.
+    /// A batch without events is delivered only after this many revisions, or after a compaction, because each commit
+    /// creates a revision itself.
     private static let idleRevisionsMin: Int64 = 1_000
 
     private let feed: ChangeFeed
     private let hidden: KeyRange?
     private let events: WatchEvents
-    /// That of the watch.
+    /// The cursor of the watch.
     private let cursor: ReaderCursor
     private let stored: Mutex<ChangeFeed.Stored>
     private let reading: Mutex<Reading>
@@ -33,10 +35,12 @@ public final class FeedChanges: AsyncSequence, Sendable {
         reading = Mutex(Reading(delivered: stored.position ?? Revision(0), committed: stored.events))
     }
 
-    /// Moves the position behind this batch, and makes the operations in the same transaction. Of several writes to one key the last one counts.
+    /// Moves the position past this batch, and executes the operations in the same transaction. Of several writes to
+    /// one key the last one counts.
     ///
-    /// - Throws: ``HoldfastError/Code/conflict`` if the batch is committed already, or another reader has moved the feed,
-    ///   and ``HoldfastError/Code/snapshotNeeded`` if the cluster has lost the batch. The operations are not applied then.
+    /// - Throws: ``HoldfastError/Code/conflict`` if the batch is committed already, or another reader has moved the
+    ///   feed, and ``HoldfastError/Code/snapshotNeeded`` if the cluster has lost the batch. The operations are not
+    ///   applied then.
     public func commit(
         _ batch: WatchEventBatch, with build: (inout Transaction.Operations) -> Void = { _ in }
     ) async throws(HoldfastError) {
@@ -78,7 +82,8 @@ public final class FeedChanges: AsyncSequence, Sendable {
     /// Whether the next batch has arrived.
     var hasBatch: Bool { reading.withLock { !$0.waiting.isEmpty } }
 
-    /// - Parameter checksPosition: whether it notices a deleted position while it waits. Otherwise only a commit does.
+    /// - Parameter checksPosition: whether to detect a deleted position while waiting. Otherwise only a commit detects
+    ///   it.
     func next(checksPosition: Bool = false, isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError)
         -> WatchEventBatch
     {

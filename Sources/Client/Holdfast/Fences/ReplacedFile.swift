@@ -4,11 +4,13 @@ internal import LinuxSystem
 /// A file that is replaced as a whole: after a crash it has the old contents or the new ones.
 struct ReplacedFile: Sendable {
     enum Permissions {
-        /// The owner stays if it also owns the folder. Otherwise any user could get the contents by creating the file first.
+        /// Only the owner has access. The old file's owner is kept only if it also owns the folder, because otherwise
+        /// any user could get the contents by creating the file first.
         case ownerOnly
         /// The permissions, owner and group of the file that is replaced, as far as this process may set them.
         case unchanged
-        /// The same of the file at this path, so that its users are not locked out by one run of another user.
+        /// The permissions, owner and group of the file at this path, so that one run by another user does not lock out
+        /// the users of that file.
         case like(String)
     }
 
@@ -23,7 +25,7 @@ struct ReplacedFile: Sendable {
         name = slash.map { String(path[path.index(after: $0)...]) } ?? path
     }
 
-    /// Replacing a symbolic link would leave its target as it is.
+    /// Whether the path is a symbolic link. Replacing a link would leave its target unchanged.
     var isLink: Bool {
         var status = stat()
         return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFLNK
@@ -31,7 +33,7 @@ struct ReplacedFile: Sendable {
 
     /// - Parameter folder: the open ``folder``.
     func replace(with bytes: [UInt8], in folder: borrowing Directory, _ permissions: Permissions) throws(SystemError) {
-        // Another file, or another writer of this one, may have any fixed name.
+        // The name is random, because another file or another writer of this file could be using any fixed name.
         let temporary = ".holdfast-\(String(SystemRandom.seed(), radix: 16)).tmp"
         let file = try folder.open(temporary, .createNew)
         do throws(SystemError) {
@@ -65,7 +67,8 @@ struct ReplacedFile: Sendable {
             mode = status.st_mode & 0o777
         case .like(let other):
             guard stat(other, &status) == 0 || stat(path, &status) == 0 else { return }
-            // A user who may only read that file must not be able to lock it.
+            // Grant access only to those who may write the other file. A user who may only read it must not be able to
+            // lock it.
             for shift: mode_t in [0, 3] where status.st_mode >> shift & 2 != 0 { mode |= 6 << shift }
         }
         // If the file gets another group, that group must not get the old group's permissions.

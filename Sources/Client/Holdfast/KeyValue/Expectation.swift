@@ -1,4 +1,4 @@
-/// What a key must be like for ``HoldfastClient/compareAndSet(_:expected:to:lease:id:)`` to change it.
+/// The state that a key must have for ``HoldfastClient/compareAndSet(_:expected:to:lease:id:)`` to change it.
 public enum Expectation: Hashable, Sendable {
     /// The key does not exist.
     case missing

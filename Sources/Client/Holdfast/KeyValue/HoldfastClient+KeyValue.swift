@@ -30,7 +30,8 @@ extension HoldfastClient {
         return Read(response.kvs.map(KeyValue.init), at: revision ?? self.revision(response.header))
     }
 
-    /// After a set-back no member has the last revision that this client saw. A linearizable read tells that from a lag.
+    /// Makes a local read. If no member has the last revision that this client saw, the members may lag, or the cluster
+    /// may have been set back. A linearizable read distinguishes the two cases.
     private func readLocally(_ request: RangeRequest) async throws(HoldfastError) -> RangeResponse {
         let (seen, timeout) = (runtime.lastSeen, configuration.requestTimeout)
         var local = request
@@ -45,7 +46,7 @@ extension HoldfastClient {
         guard let current else { return try await read(.kvRange, local, minRevision: seen, within: deadline - .now) }
         guard revision(current.header) < seen else { return current }
         runtime.forget(seen)
-        // This records the revision of the writes that other tasks have made meanwhile.
+        // Read again, to record the revision of the writes that other tasks have made meanwhile.
         return try await read(.kvRange, request, within: deadline - .now)
     }
 
@@ -64,7 +65,7 @@ extension HoldfastClient {
     ///
     /// - Parameters:
     ///   - lease: attaches the key to a lease. The key is deleted when the lease ends.
-    ///   - id: a repeated write with this ID changes nothing, and has the result of the first one.
+    ///   - id: a retry with this ID changes nothing, and returns the result of the first write.
     /// - Returns: the revision of the store with the new value.
     @discardableResult
     public func put(_ key: Key, _ value: Value, lease: LeaseID? = nil, id: RequestID? = nil) async throws(HoldfastError)

@@ -49,10 +49,11 @@ extension HoldfastClient {
         return KeyPages(revision: revision, range: range, size: PageSize(keysMax: max(1, keysPerPage)), client: self)
     }
 
-    /// The revision of a linearizable read that needs no other permission than for the range, and reads at most one key.
+    /// Returns the current revision by a linearizable read. The read needs permission only for this range, and reads at
+    /// most one key.
     package func currentRevision(readableIn range: KeyRange) async throws(HoldfastError) -> Revision {
         do throws(HoldfastError) { return try await count(.key(Key(range.start))).revision } catch {
-            // The advice must name the permission for the whole range.
+            // The error must recommend a permission for the whole range, not for the one key that was read.
             var error = error
             let keys = absolute(range)
             error.denied?.message = RangeRequest(key: keys.start, rangeEnd: keys.end).encoded()

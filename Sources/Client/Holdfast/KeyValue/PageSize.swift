@@ -1,7 +1,8 @@
 internal import Bytes
 internal import HoldfastAPI
 
-/// How many keys to read at once. Neither server limits a page by bytes, so the size follows the values that were read.
+/// How many keys to read at once. Neither Holdfast nor etcd limits a page by bytes, so the size adapts to the values
+/// that were read.
 package struct PageSize: Sendable {
     private var keys: Int
     private let keysMax: Int
@@ -49,7 +50,7 @@ extension HoldfastClient {
         try await listWithReader(range).keys
     }
 
-    /// The same, and the client with the cursor of these keys.
+    /// Lists all keys of the range, and also returns a client with the cursor of that read.
     func listWithReader(_ range: KeyRange) async throws(HoldfastError) -> (
         keys: Read<[KeyValue]>, source: HoldfastClient
     ) {

@@ -3,12 +3,12 @@ internal import HoldfastAPI
 internal import LinuxSystem
 internal import Synchronization
 
-/// What a call wants to hold, and how it waits for that.
+/// The locks or the election that a call wants to acquire, and how it waits.
 package struct Acquisition: Sendable {
     package enum Subject: Sendable {
         case locks([String])
         case election(Key, announcing: Value)
-        /// The key of etcd's own clients, even if the cluster has fenced locks.
+        /// A lock that is a key, as etcd's own clients create it, even if the cluster has fenced locks.
         case keyLock(String)
     }
 
@@ -31,7 +31,8 @@ package struct Acquisition: Sendable {
     let mode: LockMode
     let patience: Patience
     let label: String
-    /// Of the locks, each once, in the order in which the cluster compares them. Empty for an election.
+    /// The names of the locks, without duplicates, in the order in which the cluster compares them. Empty for an
+    /// election.
     let names: [String]
 
     package init(
@@ -48,7 +49,7 @@ package struct Acquisition: Sendable {
 
     var limit: Duration? { if case .atMost(let time, _) = patience { max(time, .zero) } else { nil } }
 
-    /// Such as `lock jobs`: for messages, and as the subjects of cleanups.
+    /// Descriptions such as `lock jobs`, for messages and as the subjects of cleanups.
     var resources: [String] {
         guard case .election(let election, _) = subject else { return names.map { "lock \($0)" } }
         return ["election \(election)"]
@@ -78,7 +79,7 @@ package struct Hold: Sendable {
 
     package var locks: [HeldLock] { zip(wanted.names, tokens).map { HeldLock(name: $0, token: $1, writes: writes) } }
 
-    /// The key that shows etcd's clients who holds; nil for fenced locks.
+    /// The key that identifies the holder to etcd's clients; nil for fenced locks.
     package var key: Key? {
         switch wanted.subject {
         case .locks: nil
@@ -97,7 +98,7 @@ final class ReleaseWrites: Sendable {
     func add(_ build: (inout Transaction.Operations) -> Void) {
         var operations = Transaction.Operations()
         build(&operations)
-        // Nobody would get their results.
+        // Drop reads, because no caller could receive their results.
         operations.requests.removeAll { if case .range = $0.request { true } else { false } }
         stored.withLock { [operations] in $0.then { $0 = operations } }
     }

@@ -5,9 +5,9 @@
 internal import EtcdAPI
 internal import Synchronization
 
-/// The one path of locks and elections: enter the queues, wait, work, and leave.
+/// The common implementation of locks and elections: enter the queues, wait, run the work, and leave.
 extension HoldfastClient {
-    /// Holds with a lease of its own. The wait keeps its place through outages.
+    /// Acquires `wanted` with a new lease, and holds it while `body` runs. A waiter keeps its place through outages.
     ///
     /// - Parameter afterEntry: runs when the request is in the queues.
     package func hold<Success>(
@@ -64,13 +64,13 @@ extension HoldfastClient {
 }
 
 extension Session {
-    /// Holds with the lease of this session.
+    /// Acquires `wanted` with the lease of this session, and holds it while `body` runs.
     package func hold<Success>(
         _ wanted: Acquisition, afterEntry: () -> Void = {}, isolation: isolated (any Actor)? = #isolation,
         _ body: (Hold) async throws -> Success
     ) async throws -> Success {
         var (resources, taken, wasHeld) = (wanted.resources, 0, false)
-        // A candidate has the same key.
+        // Reserve the election of that name too, because its candidate would use the same key.
         if case .keyLock(let name) = wanted.subject { resources.append("election \(name)") }
         defer { for resource in resources.prefix(taken) { names.release(resource) } }
         for resource in resources {
@@ -94,7 +94,7 @@ extension Session {
         }
     }
 
-    /// Waits until the entry holds, runs `body`, and removes the entry whatever happens.
+    /// Waits until the entry is granted, runs `body`, and removes the entry in every case.
     func hold<Success>(
         _ entry: any QueueEntry, _ wanted: Acquisition, isolation: isolated (any Actor)? = #isolation,
         _ body: (Hold) async throws -> Success
@@ -121,7 +121,8 @@ extension Session {
                 try await hold.session.holding(grants) {
                     let value = try await body(hold)
                     writes = try hold.writes.transaction(for: client)
-                    // Without Take they are a transaction of their own, with the tokens of the work.
+                    // Without the method Take, the release writes are a separate transaction, which carries the tokens
+                    // of the work.
                     if !(entry is TakenEntry), let writes = writes.take() { _ = try await client.write(.kvTxn, writes) }
                     return value
                 }
@@ -139,10 +140,10 @@ extension Session {
         return try result.get()
     }
 
-    /// For work that was stopped for a reason that only its caller knows.
+    /// Makes the lock delay apply after the release. For work that was stopped for a reason that only its caller knows.
     package func keepLockDelay() { clock.keepsLockDelay.store(true, ordering: .releasing) }
 
-    /// The next holder waits for the delay if a loss has cut the work short.
+    /// Whether the next holder must wait for the lock delay, because a loss has interrupted the work.
     private func needsDelay<Success>(after result: Result<Success, any Error>) -> Bool {
         guard lockDelay > .zero else { return false }
         #if Mutations
@@ -153,7 +154,8 @@ extension Session {
         return (error as? HoldfastError)?.kind == .lost || Holding.current?.isLost == true
     }
 
-    /// Returns an error once the entry is gone, or its own lease may be; nil if the task is cancelled. Short work costs one timer.
+    /// Returns an error once the entry is gone, or its own lease may have expired; nil if the task is cancelled. For
+    /// short work this costs only one timer.
     private func loss(of entry: any QueueEntry) async -> HoldfastError? {
         guard (try? await client.clock.sleep(for: min(Holding.unwatchedTime, remaining))) != nil else { return nil }
         return await withTaskGroup(of: HoldfastError?.self) { watches in
@@ -171,26 +173,26 @@ protocol QueueEntry: Sendable {
     var session: Session { get }
     /// In the order of the names.
     var tokens: [FencingToken] { get }
-    /// Whether the lease was granted for it, and ends with it.
+    /// Whether the lease was granted for this entry, and ends with it.
     var ownsLease: Bool { get }
-    /// How long the request that made it has waited in the queue; nil if it did not try to.
+    /// How long the request that created the entry has already waited in the queue; nil if that request did not wait.
     var waited: Duration? { get }
 
     /// The condition that the entry still exists, for servers that do not know fencing tokens; nil for others.
     func condition() async throws(HoldfastError) -> Transaction.Condition?
 
-    /// Returns when this entry holds.
+    /// Returns when this entry is granted.
     ///
     /// - Parameter time: the timeout, after which this throws ``HoldfastError/Code/timedOut``; nil for no limit.
     func wait(within time: Duration?) async throws
 
-    /// Whether other entries keep this one from holding, by a linearizable read.
+    /// Whether other entries block this one, according to a linearizable read.
     func isBlocked() async throws -> Bool
 
-    /// Returns an error once the place of one of the tokens is gone; nil if the task is cancelled.
+    /// Returns an error once the queue entry for the token at `index` is gone; nil if the task is cancelled.
     func loss(of index: Int) async -> HoldfastError?
 
-    /// Leaves the queues, or releases.
+    /// Leaves the queues, or releases what the entry holds.
     func leave(beginsDelay: Bool) async
 }
 
@@ -198,7 +200,8 @@ extension QueueEntry {
     var ownsLease: Bool { false }
     var waited: Duration? { nil }
 
-    /// A timeout is no answer. So at the limit the cluster is asked whether other clients are ahead, and without a response that is the error.
+    /// Waits until the entry is granted. A timeout does not prove that the lock is busy, so at the time limit the
+    /// client reads whether other clients are ahead. If that read fails, its error is thrown.
     fileprivate func wait(for wanted: Acquisition) async throws {
         guard let limit = wanted.limit else { return try await wait(within: nil) }
         if waited.map({ $0 < limit }) ?? true {

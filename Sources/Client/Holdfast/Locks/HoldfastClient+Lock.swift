@@ -34,9 +34,11 @@ extension HoldfastClient {
         }
     }
 
-    /// The same with a timeout, after which it fails with ``HoldfastError/Code/lockTimeout`` and names the holders.
+    /// Holds a lock with a lease of its own, and waits for it at most for `timeout`. Then it fails with
+    /// ``HoldfastError/Code/lockTimeout``, and the error names the holders.
     ///
-    /// The timeout begins once the request is in the lock's queue. Until then the request timeout of the client applies.
+    /// The timeout begins once the request is in the lock's queue. Until then the request timeout of the client
+    /// applies.
     @discardableResult
     public func withLock<Success>(
         _ name: String, _ mode: LockMode = .exclusive, timeout: Duration, label: String = "",
@@ -141,7 +143,7 @@ extension Session {
         return try await hold(Acquisition(.keyLock(name), .exclusive, .init(time))) { try await body($0.locks[0], key) }
     }
 
-    /// Keeps the place of this holder taken for a time from now on, also after its release or the end of the session.
+    /// Keeps the lock taken for this time from now, even after its release or the end of the session.
     package func keep(_ lock: HeldLock, for time: Duration) async throws(HoldfastError) {
         var request = KeepLockRequest()
         (request.name, request.token) = (client.prefix + lock.name, lock.token.number)

@@ -10,7 +10,8 @@ public struct LockStatus: Hashable, Sendable {
 
 /// A client that holds a lock or waits for it.
 public struct LockRequest: Hashable, Sendable, CustomStringConvertible {
-    /// What the client said about itself. The library sends the host name and the process ID unless it is given a label.
+    /// The client's description of itself. The library sends the host name and the process ID unless it is given a
+    /// label.
     public var label: String
     public var lease: LeaseID
     /// The number of its fencing token.
@@ -20,7 +21,8 @@ public struct LockRequest: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension HoldfastClient {
-    /// Returns the holders and waiters of a lock, those of etcd's clients too, as one member knows them: for people and logs, not for decisions.
+    /// Returns the holders and waiters of a lock, including etcd's clients. The result is one member's view and may be
+    /// outdated, so use it for display and logs, not for decisions.
     public func lockStatus(_ name: String) async throws(HoldfastError) -> LockStatus {
         var request = InspectRequest()
         (request.name, request.exact) = (absolute(Key(name)).bytes, true)

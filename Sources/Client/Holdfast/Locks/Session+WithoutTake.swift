@@ -1,7 +1,8 @@
 internal import EtcdAPI
 internal import HoldfastAPI
 
-/// Locks and elections on clusters below feature level 7, and on etcd. They take several calls there.
+/// Locks and elections on etcd and on clusters below feature level 7. These lack the method Take, and need several
+/// calls.
 extension Session {
     func holdWithoutTake<Success>(
         _ wanted: Acquisition, afterEntry: () -> Void, isolation: isolated (any Actor)? = #isolation,
@@ -19,7 +20,7 @@ extension Session {
         afterEntry()
         return try await hold(entry, wanted) { hold in
             guard case .election(let election, _) = wanted.subject else { return try await body(hold) }
-            // The keys of an election have no delay. So a leader with one also holds a lock.
+            // The keys of an election have no lock delay. So a winner with a lock delay also holds a lock.
             let (name, grants) = (client.lockName(ofElection: election), FencingContext.current)
             guard lockDelay > .zero else {
                 try await waitUntilFree(name)
@@ -78,7 +79,8 @@ extension Session {
         }
     }
 
-    /// A standby must not learn only at the failover that it may not take the lock. No entry has the token that it releases here.
+    /// Checks the permission now, so that a standby does not find out only at the failover that it may not take the
+    /// lock. The check releases a token that no entry has.
     private func checkPermissionForLockDelay(of election: Key) async throws(HoldfastError) {
         guard lockDelay > .zero else { return }
         var request = PlaceRequest()
@@ -92,7 +94,8 @@ extension Session {
         }
     }
 
-    /// A candidate that may not read the lock does not wait, and neither does one on etcd.
+    /// Waits until the lock is free. A candidate that may not read the lock does not wait, and neither does one on
+    /// etcd.
     private func waitUntilFree(_ name: String) async throws(HoldfastError) {
         var (request, backoff) = (DescribeLockRequest(), Backoff())
         request.name = name
@@ -124,7 +127,7 @@ struct AcquiredEntry: ServiceEntry {
     let place: PlaceRequest
     let tokens: [FencingToken]
     let isHeld: Bool
-    /// The entries that were ahead of it at first.
+    /// The number of entries that were ahead of this one when it was created.
     let behind: Int
 
     static func enter(_ request: AcquireRequest, _ session: Session) async throws(HoldfastError) -> Self {
@@ -149,7 +152,8 @@ struct AcquiredEntry: ServiceEntry {
 
     func wait(within time: Duration?) async throws { if !isHeld { try await waitOnce(within: time) } }
 
-    /// Unless the cluster confirms the delay, the entry stays, and the end of the lease begins it.
+    /// If the cluster does not confirm the lock delay, the entry is not released. The delay then begins when the lease
+    /// ends.
     func leave(beginsDelay: Bool) async {
         if beginsDelay, session.clock.isAlive {
             var request = KeepLockRequest()
@@ -169,7 +173,8 @@ struct AcquiredEntry: ServiceEntry {
 
 /// An entry in a queue that consists of keys, as etcd's own clients create it.
 ///
-/// A member decides when it holds, because it also knows the fenced lock of that name, delays and recoveries. On etcd and 0.3.0 the keys do.
+/// A member decides when the entry is granted, because the member also knows the fenced lock of that name, lock delays
+/// and recoveries. On etcd and 0.3.0 the order of the keys decides.
 private struct KeyEntry: ServiceEntry {
     let candidate: ElectionCandidate
     let since: Revision

@@ -15,9 +15,9 @@ struct TakenEntry: ServiceEntry {
     let ownsLease: Bool
     private(set) var waited: Duration?
 
-    /// Nil if the request needs the calls of older clusters.
+    /// Enters the queues. Returns nil if the cluster lacks Take, so that the caller must use the older calls.
     ///
-    /// - Parameter ownsLease: whether the request grants the lease of the session.
+    /// - Parameter ownsLease: whether the request also grants the lease of the session.
     static func enter(_ wanted: Acquisition, _ session: Session, ownsLease: Bool) async throws(HoldfastError) -> Self? {
         let client = session.client
         if case .keyLock = wanted.subject { return nil }
@@ -29,7 +29,7 @@ struct TakenEntry: ServiceEntry {
         }
         guard !request.names.isEmpty || !request.election.isEmpty else { return nil }
         let isNested = request.tryOnly ? false : try await checkWaiting(wanted, request, client)
-        // The member does not renew the lease meanwhile.
+        // Keep the wait short, because the member does not renew the lease while the request waits.
         let wait = min(isNested ? .zero : wanted.limit ?? .seconds(1), .seconds(1), session.timeToLive / 4)
         (request.lease, request.waitMilliseconds) = (session.lease.number, wait.wholeMilliseconds)
         request.delayMilliseconds = session.lockDelay.wholeMilliseconds
@@ -62,7 +62,8 @@ struct TakenEntry: ServiceEntry {
         (isHeld, ownsLease) = (response.held, request.ttlMilliseconds > 0)
     }
 
-    /// Rejects a wait for what the caller holds. Returns whether it shares one of the locks, so that only the queue can tell.
+    /// Rejects a wait for a resource that the caller already holds. Returns whether the caller has a share of one of
+    /// the locks. In that case only the queue shows whether the wait can end.
     private static func checkWaiting(_ wanted: Acquisition, _ request: TakeRequest, _ client: HoldfastClient)
         async throws(HoldfastError) -> Bool
     {
@@ -95,7 +96,8 @@ struct TakenEntry: ServiceEntry {
         do throws(HoldfastError) {
             return try await send()
         } catch {
-            // Later writes have displaced its request ID. A second request of the same lease gets the same entry.
+            // Later writes have evicted the request ID. A retry is safe, because a second request with the same lease
+            // gets the same entry.
             guard error.code == .requestForgotten else { throw error }
             return try await send()
         }
@@ -112,7 +114,8 @@ struct TakenEntry: ServiceEntry {
                 try await session.writeInCleanup(.locksRelease, Self(request, response, session).place)
             }
         }
-        // Only a cancellation leaves reason to expect a response soon. A release, unlike a revocation, begins no delay.
+        // Request the outcome only after a cancellation, because only then is a quick response likely. With the outcome
+        // the entry can be released, which starts no lock delay, unlike revoking the lease.
         let outcome =
             error.code == .cancelled ? try? await session.outcome(of: error.request, within: .seconds(1)) : nil
         switch outcome {
@@ -176,7 +179,8 @@ struct TakenEntry: ServiceEntry {
         }
     }
 
-    /// Executes the transaction in the log entry that releases. After an error it releases without it.
+    /// Releases the entry, and executes the transaction in the same log entry. If that fails, it releases without the
+    /// transaction.
     func leave(beginsDelay: Bool, writing transaction: TxnRequest) async throws(HoldfastError) {
         var release = release(beginsDelay: beginsDelay)
         release.transaction = session.client.addingPrefix(to: transaction).encoded()
@@ -200,19 +204,19 @@ extension TakeRequest {
 }
 
 extension PlaceRequest {
-    /// Of its cleanups.
+    /// The subjects of the request's cleanups.
     var subjects: [String] { names.isEmpty ? ["election \(Key(election))"] : names.map { "lock \($0)" } }
 }
 
 /// An entry that Holdfast's own lock service has made.
 protocol ServiceEntry: QueueEntry {
     var place: PlaceRequest { get }
-    /// Whether it has held from the start.
+    /// Whether the entry was granted immediately.
     var isHeld: Bool { get }
 }
 
 extension ServiceEntry {
-    /// With the client's prefix. Empty for an election.
+    /// The names of the locks, with the client's prefix. Empty for an election.
     private var names: [String] { place.name.isEmpty ? place.names : [place.name] }
 
     private var descriptions: [DescribeLockRequest] {
@@ -264,7 +268,8 @@ extension ServiceEntry {
         return false
     }
 
-    /// An entry that has to wait although this code has a shared hold or all permits, perhaps by a parent process, waits for this code.
+    /// Rejects a wait that could never end: the entry is blocked by a shared hold or by permits that this code already
+    /// has, perhaps through a parent process.
     func checkSharedWaiting(_ wanted: Acquisition) async throws(HoldfastError) {
         let client = session.client
         do throws(HoldfastError) {
@@ -287,7 +292,7 @@ extension ServiceEntry {
         }
     }
 
-    /// The key of an entry of a lock, which has no prefix before it.
+    /// The key of an entry in a lock's queue. The client's prefix is not added to it.
     static func key(ofLock name: String, token: Int64) -> Key {
         Key(Array("\0holdfast/lock/\(name)\0".utf8) + withUnsafeBytes(of: token.bigEndian, Array.init))
     }

@@ -8,9 +8,9 @@ public struct MemberStatus: Hashable, Sendable {
     public var version = ""
     /// The revision of its store.
     public var revision = Revision(0)
-    /// The leader that this member knows; nil if it knows none.
+    /// The Raft leader that this member knows; nil if it knows none.
     public var leader: MemberID?
-    /// Rises with each election.
+    /// The Raft term, which rises with each Raft election.
     public var term: UInt64 = 0
     /// The last committed entry of its log, and the last one that it has applied.
     public var committedIndex: UInt64 = 0

@@ -52,7 +52,7 @@ extension HoldfastClient {
     /// let outcome = try await client.claimAll(names, id: RequestID("sign-up-7")) { $0.put("accounts/7", "Ann") }
     /// ```
     ///
-    /// - Parameter id: a repeated call with this ID changes nothing, and has the result of the first one.
+    /// - Parameter id: a retry with this ID changes nothing, and returns the result of the first call.
     /// - Throws: ``HoldfastError/Code/policyRejected`` if a namespace does not allow its value.
     public func claimAll(
         _ requests: [ClaimRequest], id: RequestID? = nil,

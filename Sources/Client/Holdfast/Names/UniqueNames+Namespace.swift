@@ -3,7 +3,7 @@ package import HoldfastAPI
 
 extension UniqueNames {
     private static let changeTimeout = Duration.seconds(120)
-    /// Several times what a change takes for each claim.
+    /// The timeout for each claim when a policy changes. It is several times the usual cost.
     private static let timePerClaim = Duration.microseconds(200)
 
     /// Creates the namespace unless it exists. An existing one keeps its policy, so a program can call this at every start.
@@ -37,7 +37,8 @@ extension UniqueNames {
         try await define(policy, replacing: version, isRehearsal: isRehearsal, isExported: false)
     }
 
-    /// - Parameter isExported: whether the member must take the policy as it is, because an export has names under it.
+    /// - Parameter isExported: whether the policy comes from an export. The member must then accept it as it is,
+    ///   because the exported names were claimed under it.
     @discardableResult
     package func define(
         _ policy: NamePolicy, replacing version: Int = 0, isRehearsal: Bool = false, isExported: Bool
@@ -68,7 +69,7 @@ extension UniqueNames {
 
     /// Changes only the rules that the request names.
     ///
-    /// - Parameter known: the present definition, if the request has steps. It decides only the timeout.
+    /// - Parameter known: the current definition, if the request has steps. It is used only to compute the timeout.
     package func update(_ request: UpdateNamespaceRequest, known: NamespaceDefinition?) async throws(HoldfastError)
         -> NamePolicyEffect
     {
@@ -87,11 +88,11 @@ extension UniqueNames {
         try await definitionAndRevision()?.definition
     }
 
-    /// The same with the revision at which it was read.
+    /// Returns the definition, and the revision at which it was read.
     package func definitionAndRevision() async throws(HoldfastError) -> (
         definition: NamespaceDefinition, revision: Int64
     )? {
-        // That request would list all namespaces.
+        // A request with an empty name would list all namespaces.
         guard !namespace.isEmpty else { return nil }
         var request = NamespacesRequest()
         request.name = namespace
@@ -122,7 +123,7 @@ public struct NamePolicyEffect: Hashable, Sendable {
     /// Claims that prevent the change, because the new policy does not allow them or makes them equal to others.
     /// They are written as their owners wrote them. At most 1,000, and only for a dry run.
     public var conflicts: [String]
-    /// For each of these, the reason: a sentence without its subject.
+    /// The reason for each of the ``conflicts``, as a sentence without its subject.
     public var reasons: [String] = []
     public var unlistedConflicts = 0
 }

@@ -21,13 +21,13 @@ public struct UniqueNames: Sendable {
         try await define(NamePolicy(comparing: steps, allowed: allowed))
     }
 
-    /// Claims a value for an owner. An owner that already has the value keeps it, with the new lease and duration.
-    /// A permanent claim stays permanent, and without metadata the claim keeps what it has.
+    /// Claims a value for an owner. An owner that already has the value keeps it, with the new lease and duration. A
+    /// permanent claim stays permanent, and without metadata the claim keeps what it has.
     ///
     /// - Parameters:
     ///   - owner: any name that your program gives its owners, such as an account ID.
     ///   - lease: the claim ends with this lease. Without a lease it stays until it is released.
-    ///   - id: a repeated claim with this ID changes nothing, and has the result of the first one.
+    ///   - id: a retry with this ID changes nothing, and returns the result of the first claim.
     ///   - time: the claim ends after this time unless it is claimed again or confirmed.
     /// - Throws: ``HoldfastError/Code/policyRejected`` if the namespace does not allow the value.
     public func claim(
@@ -39,7 +39,7 @@ public struct UniqueNames: Sendable {
             id: id)
     }
 
-    /// The same with metadata that may be empty; nil keeps that of the claim.
+    /// Claims a value, with metadata that may be empty. Nil keeps the metadata of an existing claim.
     package func claim(
         _ value: String, for owner: String, lease: LeaseID?, lasting time: Duration?,
         replacingMetadata metadata: Value?,
@@ -78,7 +78,7 @@ public struct UniqueNames: Sendable {
         return try await make(change)
     }
 
-    /// In a request, 0 makes the claim permanent.
+    /// Converts the duration of a claim for a request, where 0 means permanent.
     static func milliseconds(lasting time: Duration?) throws(HoldfastError) -> UInt64 {
         guard let time else { return 0 }
         guard time > .zero else {
@@ -194,7 +194,7 @@ extension UniqueNames {
         }
     }
 
-    /// Makes up to 32 changes in this namespace: all of them, or none. It waits for the rate of a quota.
+    /// Makes up to 32 changes in this namespace: all of them, or none. It waits if a quota's rate limit is reached.
     package func makeAll(_ changes: [ClaimChange]) async throws(HoldfastError) {
         var request = ChangeClaimsRequest()
         request.changes = changes

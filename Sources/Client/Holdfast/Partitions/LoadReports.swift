@@ -3,7 +3,7 @@ internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
 
-/// The last loads that the work of one member has reported, and the task that sends them.
+/// The latest loads that the work of one worker has reported, and the task that sends them.
 final class LoadReports: Sendable {
     private struct State {
         var loads: [Int: PartitionLoadMessage] = [:]
@@ -13,7 +13,8 @@ final class LoadReports: Sendable {
         var hasBegun = false
     }
 
-    /// Keys with less of a partition's load say nothing about where to split it, because hashing spreads them evenly.
+    /// Keys with a smaller share of a partition's load do not help to choose a split point, because hashing spreads
+    /// them evenly.
     private static let hashedFractionMin = 0.02
     /// The cluster ignores longer keys of a range, and the request stays small.
     private static let keyBytesMax = 1_024
@@ -53,7 +54,7 @@ final class LoadReports: Sendable {
         if isFirst { begin() }
     }
 
-    /// Runs until the task is cancelled. A report that fails is not repeated, because the next one replaces it.
+    /// Runs until the task is cancelled. A report that fails is not retried, because the next one replaces it.
     func send(to group: PartitionGroup, as member: Int64) async throws {
         var hasWarned = false
         // The other partitions report at about the same time as the first.
@@ -98,9 +99,9 @@ final class LoadReports: Sendable {
     }
 }
 
-/// The loads that the members of a group have reported, smoothed.
+/// The loads that the workers of a group have reported, smoothed.
 public struct PartitionLoads: Sendable {
-    /// A key that alone has more than the mean load of a member. No move or split helps with it.
+    /// A key that alone has more than the mean load of a worker. No move or split helps with it.
     public struct HotKey: Hashable, Sendable {
         /// Up to its first 256 bytes.
         public var key: Key

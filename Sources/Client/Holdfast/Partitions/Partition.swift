@@ -13,7 +13,8 @@ public struct Partition: Hashable, Sendable {
     let reports: LoadReports
     let stop = StopSignal()
 
-    /// Whether the work has to return: the partition moves or is lost, or its member leaves. With a `grace` it can still write until that has passed.
+    /// Whether the work has to return, because the partition moves or is lost, or its worker leaves. With a `grace` the
+    /// work can still write until that time has passed.
     public var isStopping: Bool { stop.isSet }
 
     /// Waits until the work has to return, at most for this time.
@@ -29,19 +30,22 @@ public struct Partition: Hashable, Sendable {
         return isStopping || Task.isCancelled
     }
 
-    /// Whether a key belongs to this partition. In a group that splits partitions, ``number`` does not tell that.
+    /// Whether a key belongs to this partition. In a group that splits partitions, ``number`` alone does not determine
+    /// that.
     public func contains(_ key: Key) -> Bool {
         let (base, position) = settings.locate(key.bytes)
         return base == range.base && Key(position) >= range.start && range.end.map { Key(position) < $0 } != false
     }
 
-    /// Reports the present load, for ``PartitionSettings/balance`` and ``PartitionGroup/loads()``. It counts until the next call.
+    /// Reports the current load, for ``PartitionSettings/balance`` and ``PartitionGroup/loads()``. It counts until the
+    /// next call.
     ///
     /// This does not wait. The library sends the last load of each partition three times in a round.
     ///
     /// - Parameters:
-    ///   - load: a rate, such as requests in a second, with three decimal places. All members must use the same unit.
-    ///   - keys: the loads of its keys, or of the hottest ones. They tell where to split it; a partition that is a range of keys needs them for that.
+    ///   - load: a rate, such as requests per second, with three decimal places. All workers must use the same unit.
+    ///   - keys: the loads of its keys, or of the hottest ones. They determine where the partition is split. A
+    ///     partition that is a range of keys cannot be split without them.
     public func report(load: Double, keys: [Key: Double] = [:]) {
         reports.set(number, epoch: token.number, load: load, keys: keys, isHashed: settings.boundaries.isEmpty)
     }

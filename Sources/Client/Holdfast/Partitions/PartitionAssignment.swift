@@ -1,10 +1,10 @@
-/// The owner of one partition, and the member to which it moves.
+/// The owner of one partition, and the worker to which it moves.
 public struct PartitionAssignment: Hashable, Sendable {
     /// The name of the owner; nil if there is none.
     public var owner: String?
     /// The revision at which the owner got the partition: higher than that of every earlier owner.
     public var epoch: Int64
-    /// The name of the member that gets the partition when the owner has released it; nil if it does not move.
+    /// The name of the worker that gets the partition when the owner has released it; nil if it does not move.
     public var nextOwner: String?
     /// Whether the owner has been asked to release the partition. If it has not, a planned move waits for others, or the group is paused.
     public var isBeingRevoked: Bool

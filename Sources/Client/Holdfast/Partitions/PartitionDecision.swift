@@ -6,7 +6,7 @@ public struct PartitionDecision: Hashable, Sendable {
     public enum Verdict: Int32, Sendable {
         /// The moves are executed.
         case approve = 0
-        /// The moves are not executed, and unfinished moves of the plan before are cancelled as well.
+        /// The moves are not executed, and unfinished moves of the previous plan are cancelled as well.
         case reject = 1
         /// Partitions move back to their owners at the time when the plan was approved.
         case rollBack = 2

@@ -32,7 +32,7 @@ extension PartitionGroup {
 
 /// Moves that wait for approval.
 public struct PartitionPlan: Hashable, Sendable {
-    /// A partition that should move to another member.
+    /// A partition that should move to another worker.
     public struct Move: Hashable, Sendable {
         public var partition: Int
         /// The name of the current owner; nil if there is none.

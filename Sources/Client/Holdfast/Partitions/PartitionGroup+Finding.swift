@@ -3,7 +3,7 @@ internal import EtcdAPI
 internal import HoldfastAPI
 
 extension PartitionGroup {
-    /// Explains in a sentence which member owns a partition, where the partition moves, and why.
+    /// Explains in a sentence which worker owns a partition, where the partition moves, and why.
     public func explanation(of partition: Int) async throws(HoldfastError) -> String {
         var request = PartitionsRequest()
         request.group = name
@@ -37,7 +37,7 @@ extension HoldfastClient {
         } catch {
             names = try await readableParts(after: error, .inspectGroups) { ($0.groups, $0.next) }
         }
-        // The keys have another order: that of `a-b` comes before that of `a`.
+        // Sort again, because the keys have another order: the key of `a-b` comes before that of `a`.
         names.sort { Key($0) < Key($1) }
         return names
     }

@@ -8,13 +8,14 @@ package import HoldfastAPI
 internal import Protobuf
 internal import Synchronization
 
-/// Divides work among the members of a group: each partition has one owner at a time. Get it with ``HoldfastClient/partitions(of:)``.
+/// Divides work among the workers of a group: each partition has one owner at a time. Get it with
+/// ``HoldfastClient/partitions(of:)``.
 public struct PartitionGroup: Sendable {
     public let name: String
     let client: HoldfastClient
-    /// The member for which it follows the tables, which then have that member's tokens; 0 for none.
+    /// The number of the worker for which the tables are followed. They then include that worker's tokens. 0 for none.
     var follower: Int64 = 0
-    /// The topic and its division, for members that join as consumers.
+    /// The topic and how it is divided, for workers that join a consumer group.
     var consumes: JoinConsumersRequest?
 
     /// Creates the group unless it exists. An existing one keeps all its settings, also its number of partitions, so a program can call this at every start.
@@ -30,7 +31,7 @@ public struct PartitionGroup: Sendable {
         return try TxnResponse(attached: response.transaction).succeeded
     }
 
-    /// The same with this number of partitions, which cannot be changed later.
+    /// Creates the group with this number of partitions, unless it exists. The number cannot be changed later.
     @discardableResult
     public func createIfMissing(partitions: Int) async throws(HoldfastError) -> Bool {
         try await createIfMissing(PartitionSettings(partitions: partitions))
@@ -67,10 +68,11 @@ public struct PartitionGroup: Sendable {
         }
     }
 
-    /// Passes a table to `take` after each change that matters to the member. What it says about other names and their partitions may be old.
+    /// Passes a table to `take` after each change that concerns this worker. The table may be outdated for other
+    /// workers and their partitions.
     ///
-    /// While a quota rejects the watch, it reads the table once a second: a member that left and joined
-    /// again would make all others restart their work.
+    /// While a quota rejects the watch, this polls the table once a second instead of failing: a worker that left and
+    /// joined again would make all others restart their work.
     func followTables(as member: Int64, _ take: (PartitionTable) -> Void) async throws {
         let own = PartitionGroup(name: name, client: client, follower: member)
         var hasWarned = false
@@ -100,8 +102,8 @@ extension HoldfastClient {
     public func partitions(of group: String) -> PartitionGroup { PartitionGroup(name: group, client: withoutPrefix) }
 }
 
-/// The table of a group, and a new one after each change. Tables that a compaction has overtaken are left out.
-/// For one reader, whose next loop begins with the table at which the last one ended.
+/// The table of a group, and a new one after each change. Tables whose changes were compacted before they were read are
+/// skipped. Use it from one task at a time. A new loop begins with the table at which the last one ended.
 public struct PartitionTables: AsyncSequence, Sendable {
     public typealias Element = PartitionTable
     public typealias Failure = HoldfastError
@@ -196,7 +198,8 @@ extension PartitionGroup {
         )
     }
 
-    /// - Parameter merge: makes the same change below feature level 7. It gets nil for a new group.
+    /// - Parameter merge: computes the same change in the client, for clusters below feature level 7. It gets nil for a
+    ///   new group.
     package func update(
         _ update: PartitionUpdateMessage,
         merge: (PartitionSettingsMessage?) throws(HoldfastError) -> PartitionSettingsMessage
@@ -228,7 +231,7 @@ extension PartitionGroup {
         return try TxnResponse(attached: response.transaction).succeeded
     }
 
-    /// Deletes the group. Fails with ``HoldfastError/Code/taken`` while it has members.
+    /// Deletes the group. Fails with ``HoldfastError/Code/taken`` while it has workers.
     public func remove() async throws(HoldfastError) {
         var request = RemovePartitionsRequest()
         request.group = name

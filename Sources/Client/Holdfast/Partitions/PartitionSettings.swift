@@ -3,36 +3,38 @@ package import HoldfastAPI
 
 /// The settings of a partition group.
 ///
-/// A value remembers which settings were assigned, and ``PartitionGroup/configure(_:replacingThoseOf:)`` changes only those. One from a table has all.
+/// A value remembers which settings were assigned, and ``PartitionGroup/configure(_:replacingThoseOf:)`` changes only
+/// those. In the settings of a table, all count as assigned.
 public struct PartitionSettings: Hashable, Sendable {
     public enum Assignor: Int32, CaseIterable, Sendable {
         /// Divides partitions by weight, with as few moves as possible.
         case sticky = 0
-        /// Gives each member neighbouring partitions.
+        /// Gives each worker neighbouring partitions.
         case range = 1
-        /// Chooses the owner by a hash of partition and member. When a member joins or leaves, only partitions that it gets or had move.
+        /// Chooses the owner by a hash of partition and worker. When a worker joins or leaves, only partitions that it
+        /// gets or had move.
         case rendezvous = 2
         /// Uses ``pins`` only.
         case manual = 3
     }
 
-    /// What is divided evenly among the members.
+    /// What is divided evenly among the workers.
     public enum Balance: CaseIterable, Sendable {
         /// The number of partitions, as ``assignor`` does it.
         case count
-        /// The load that members report with ``Partition/report(load:keys:)``. ``assignor`` has no effect then.
+        /// The load that workers report with ``Partition/report(load:keys:)``. ``assignor`` has no effect then.
         case load
     }
 
     /// Which moves need approval.
     public enum Approval: Int32, CaseIterable, Sendable {
         case none = 0
-        /// Moves between live members, unless the owner is being drained.
+        /// Moves between live workers, unless the owner is being drained.
         case rebalancing = 1
         case everything = 2
     }
 
-    /// Partitions that a member owns as long as it belongs to the group.
+    /// Partitions that a worker owns as long as it belongs to the group.
     public struct Pin: Hashable, Sendable {
         public var partitions: ClosedRange<Int>
         public var member: String
@@ -49,13 +51,13 @@ public struct PartitionSettings: Hashable, Sendable {
     public var boundaries: [Key] = [] { didSet { given.all.insert(.boundaries) } }
     public var assignor = Assignor.sticky { didSet { given.all.insert(.assignor) } }
     public var approval = Approval.none { didSet { given.all.insert(.approval) } }
-    /// The maximum number of partitions that move between live members at the same time; nil for no limit.
+    /// The maximum number of partitions that move between live workers at the same time; nil for no limit.
     public var movesMax: Int? { didSet { given.all.insert(.movesMax) } }
-    /// Whether moves between live members are stopped: no owner is asked to release another partition.
+    /// Whether moves between live workers are stopped: no owner is asked to release another partition.
     public var isPaused = false { didSet { given.all.insert(.paused) } }
-    /// Names of members that keep their partitions but get no new ones.
+    /// Names of workers that keep their partitions but get no new ones.
     public var cordoned: [String] = [] { didSet { given.all.insert(.cordoned) } }
-    /// Names of members that release all their partitions.
+    /// Names of workers that release all their partitions.
     public var draining: [String] = [] { didSet { given.all.insert(.draining) } }
     public var pins: [Pin] = [] { didSet { given.all.insert(.pins) } }
     /// The number of standbys for each partition, up to 4.
@@ -112,7 +114,7 @@ public struct PartitionSettings: Hashable, Sendable {
         given.all = Set(Setting.allCases)
     }
 
-    /// Replaces the settings that were assigned.
+    /// The request that replaces the assigned settings.
     var update: PartitionUpdateMessage {
         var update = PartitionUpdateMessage()
         // Clearing the balance also clears the settings that only a balance by load has.
@@ -121,7 +123,7 @@ public struct PartitionSettings: Hashable, Sendable {
         return update
     }
 
-    /// What ``update`` makes of the settings of a group.
+    /// The result of applying ``update`` to the settings of a group.
     func merged(into old: PartitionSettings) throws(HoldfastError) -> PartitionSettings {
         var next = old
         next.partitions = partitions
@@ -143,7 +145,8 @@ public struct PartitionSettings: Hashable, Sendable {
             case .round: next.round = round
             }
         }
-        // The two are stored as one setting, so a change of one must not replace the other unless it names that too.
+        // The balance and the assignor are stored as one setting, so a change of one must not silently replace the
+        // other.
         let namesAssignor = given.all.contains(.assignor)
         guard balance == .load ? namesAssignor || old.assignor == .sticky : !namesAssignor || next.balance == .count
         else {

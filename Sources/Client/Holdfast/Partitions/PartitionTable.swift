@@ -24,14 +24,14 @@ public struct PartitionTable: Sendable {
         get throws(HoldfastError) { try PartitionSettings(routes.settings) }
     }
 
-    /// The members of the group, in the order in which they joined. Their names are unique.
+    /// The workers of the group, in the order in which they joined. Their names are unique.
     public var members: [PartitionMember] { routes.memberNumbers.compactMap(owner) }
 
     /// The last decision of an operator about moves.
     public var decision: PartitionDecision? { routes.decision.flatMap(PartitionDecision.init) }
 
-    /// False for a consumer group that divides its messages by their offsets, or that no consumer has joined at feature level 7.
-    /// A key has no owner then.
+    /// Whether the table determines the owner of a key. False for a consumer group that divides its messages by offset,
+    /// or that no worker has joined at feature level 7.
     public var routesKeys: Bool { routes.routesKeys }
 
     /// The partition to which a key belongs. It changes only in a group that splits partitions.
@@ -48,7 +48,7 @@ public struct PartitionTable: Sendable {
     /// The owner of a key's partition; nil if there is none, or without ``routesKeys``.
     public func owner(of key: Key) -> PartitionMember? { routesKeys ? owner(of: partition(of: key)) : nil }
 
-    /// The owner of a partition, and the member to which it moves.
+    /// The owner of a partition, and the worker to which it moves.
     public subscript(partition: Int) -> PartitionAssignment {
         let (place, shape) = (routes[partition], routes.shape(of: partition))
         var assignment = PartitionAssignment(

@@ -8,8 +8,8 @@ internal import EtcdAPI
 internal import HoldfastAPI
 internal import Protobuf
 
-/// Runs the work of one member of a group. It starts the work on each partition that the member gets, cancels it when the partition is revoked,
-/// and then releases the partition.
+/// Runs the work of one worker of a group. It starts the work on each partition that the worker gets, cancels it when
+/// the partition is revoked, and then releases the partition.
 struct PartitionWorker {
     private enum Event: Sendable {
         case table(PartitionTable)
@@ -19,7 +19,8 @@ struct PartitionWorker {
         case released
     }
 
-    /// Each request makes a new table. So one is under way at a time, and the next has the releases that came meanwhile, up to this many.
+    /// The maximum number of releases in one request. Each request creates a new table, so only one is in flight at a
+    /// time, and the next one carries the releases that came meanwhile.
     private static let releasesInRequestMax = 1_024
 
     private struct Task {
@@ -37,14 +38,14 @@ struct PartitionWorker {
     let client: HoldfastClient
     let work: @Sendable (Partition) async throws -> Void
     private var tasks: [Int: Task] = [:]
-    /// The epoch in which each partition was last released. The table shows that later.
+    /// The epoch in which each partition was last released. The table reflects a release only later.
     private var released: [Int: Int64] = [:]
     private var unsentReleases: Set<Int> = []
     private var isReleasing = false
     private var table: PartitionTable?
     private var reports = LoadReports {}
     private let name: String
-    /// Whether earlier work of this member may have used the epochs of its partitions.
+    /// Whether earlier work of this worker may have used the epochs of its partitions.
     private var hasUsedEpochs: Bool
 
     init(
@@ -113,7 +114,8 @@ struct PartitionWorker {
         }
     }
 
-    /// A write of the earlier work may still be on its way. The cluster grants released partitions to this member again, with new epochs.
+    /// Releases the partitions, because a write of the earlier work may still be in flight. The cluster grants them to
+    /// this worker again, with new epochs.
     private mutating func renewEpochs(in table: PartitionTable) {
         hasUsedEpochs = false
         #if Mutations
@@ -124,14 +126,15 @@ struct PartitionWorker {
         }
     }
 
-    /// Whether it still waits for an earlier member with its name.
+    /// Whether this worker still waits for an earlier worker with the same name.
     private func isSuccessor(in table: PartitionTable) -> Bool {
         table.routes.memberNumbers.contains {
             $0 < member && table.routes.member($0)?.memberName == name
         }
     }
 
-    /// Including those that are moving to it, of which its own watch tells nothing.
+    /// Whether this worker has partitions, or some are moving to it. The latter needs a read, because its own watch
+    /// does not report them.
     func hasPartitions() async -> Bool {
         guard tasks.isEmpty else { return true }
         let table = try? await HoldfastClient.finishingRequests { () throws(HoldfastError) in try await group.table() }
@@ -162,7 +165,7 @@ struct PartitionWorker {
             if isSame { return release(number, epoch: place.epoch) }
         }
         guard isMine, released[number] != place.epoch else { return }
-        // Members of 0.3.0 return no token.
+        // Cluster members of 0.3.0 return no token.
         let token =
             routes.fence(of: number).flatMap { FencingToken($0) }
             ?? FencingToken("partition", Array("\(group.name)/\(number)".utf8), place.epoch)
@@ -254,7 +257,7 @@ struct PartitionWorker {
         }
     }
 
-    /// Repeats a request until the session ends. A release names its epoch, so a second execution changes nothing.
+    /// Retries a request until the session ends. A release names its epoch, so a second execution changes nothing.
     private static func send<Request>(
         _ method: Method<Request, PartitionsResponse>, _ request: Request, by client: HoldfastClient
     )
@@ -266,7 +269,7 @@ struct PartitionWorker {
                 _ = try await client.write(method, request, isIdempotent: true)
                 return
             } catch {
-                // It is released already, or the member has left the group. The table shows which.
+                // The partition is released already, or the worker has left the group. The table shows which.
                 if error.code == .notOwner { return }
                 guard error.isPassing else { throw error }
                 #if Mutations

@@ -3,21 +3,22 @@ internal import HoldfastAPI
 internal import Protobuf
 
 extension Session {
-    /// Joins a group, and works on every partition that this member gets, until the task is cancelled.
+    /// Joins a group, and works on every partition that this worker gets, until the task is cancelled.
     ///
-    /// `work` runs once for each partition, in a task of its own. When the partition has to move, this task is cancelled,
-    /// and the partition is released when `work` has returned; the next owner does not start earlier.
-    /// If `work` returns before that, it is not started again as long as the partition stays here.
+    /// `work` runs once for each partition, in a task of its own. When the partition has to move, this task is
+    /// cancelled, and the partition is released when `work` has returned; the next owner does not start earlier. If
+    /// `work` returns before that, it is not started again as long as the partition stays here.
     ///
     /// The cluster rejects writes of `work` once the partition has another owner, as with locks.
     ///
     /// - Parameters:
-    ///   - owner: describes this member. Its name must be unique in the group.
-    ///     If a member with another session has the name, the call waits for the end of that session, at most for the TTL of its own session,
-    ///     and then fails with ``HoldfastError/Code/taken``.
-    ///   - grace: the time from ``Partition/isStopping`` to the cancellation of `work`, for a last checkpoint. A loss cancels it at once.
+    ///   - owner: describes this worker. Its name must be unique in the group. If a worker with another session has the
+    ///     name, the call waits for the end of that session, at most for the TTL of its own session, and then fails
+    ///     with ``HoldfastError/Code/taken``.
+    ///   - grace: the time from ``Partition/isStopping`` to the cancellation of `work`, for a last checkpoint. A loss
+    ///     cancels it at once.
     /// - Throws: errors of `work`, after all partitions have been released, and errors of the cluster;
-    ///   ``HoldfastError/Code/sessionExpired`` if another client removes this member.
+    ///   ``HoldfastError/Code/sessionExpired`` if another client removes this worker.
     public func withPartitions(
         of group: PartitionGroup, as owner: PartitionMember, grace: Duration = .zero,
         _ work: @escaping @Sendable (Partition) async throws -> Void
@@ -39,7 +40,7 @@ extension Session {
         }
     }
 
-    /// The member may be a successor.
+    /// Joins the group. If another worker has the name, this one joins as its successor.
     func joinOrSucceed(_ group: PartitionGroup, as owner: PartitionMember) async throws
         -> (member: PartitionMember, joined: PartitionsResponse)
     {
@@ -61,7 +62,8 @@ extension Session {
         }
     }
 
-    /// Works as a member until the task is cancelled or the lease ends, and then leaves. An outage only interrupts the work.
+    /// Runs the worker until the task is cancelled or the lease ends, and then leaves. An outage only interrupts the
+    /// work.
     ///
     /// - Parameter rejoinTime: how long the partitions are kept for the name after a cancellation.
     fileprivate func work(
@@ -92,7 +94,8 @@ extension Session {
         }
     }
 
-    /// Adds a successor that is away. If that fails, the partitions go to the other members at once.
+    /// Keeps the partitions for a restart, by adding a successor that is marked as away. If that fails, the partitions
+    /// go to the other workers at once.
     private func keepPartitions(of member: Int64, _ joining: JoinPartitionsRequest, for time: Duration) async {
         do throws(HoldfastError) {
             try await HoldfastClient.finishingRequests { () throws(HoldfastError) in
@@ -145,12 +148,13 @@ extension Session {
             do throws(HoldfastError) {
                 return try await client.write(method, request)
             } catch {
-                // The member may have joined, and would then own partitions without working on them.
+                // The worker may have joined, and would then own partitions without working on them.
                 await settle(["group \(group.name)"], after: error, of: method, request) {
                     joined throws(HoldfastError) in
                     try await writeInCleanup(.partitionsRelease, leaving(group, joined.member))
                 }
-                // A member that lost its session and joins again may still be in the group until the old session has ended.
+                // A worker that lost its session and joins again may still be in the group until the old session has
+                // ended.
                 guard error.code == .taken, waitsForName, HoldfastClock().now < timeLimit else { throw error }
             }
             try await backoff.pause()
@@ -171,7 +175,8 @@ extension Session {
 }
 
 extension JoinPartitionsRequest {
-    /// A request that is delayed must not bring back a member that has left.
+    /// Makes the request conditional on the worker's presence, so that a delayed request cannot bring back a worker
+    /// that has left.
     func ifPresent(_ member: Int64) -> Self {
         var (request, condition) = (self, Transaction())
         let key =
@@ -183,19 +188,22 @@ extension JoinPartitionsRequest {
 }
 
 extension PartitionGroup {
-    /// Works on every partition that this member gets, until the task is cancelled or `work` throws. It joins again after each lost lease.
+    /// Works on every partition that this worker gets, until the task is cancelled or `work` throws. It joins again
+    /// after each lost lease.
     ///
-    /// An outage cancels `work`, but the member stays. When the cluster is back, it gets its partitions again, with new tokens.
+    /// An outage cancels `work`, but the worker stays in the group. When the cluster is back, it gets its partitions
+    /// again, with new tokens.
     ///
-    /// While another member has the name, it waits, and then gets that one's partitions. So a process that crashes keeps its partitions
-    /// if it is back before its old session has expired.
+    /// While another worker has the name, this one waits, and then gets the other's partitions. So a process that
+    /// crashes keeps its partitions if it is back before its old session has expired.
     ///
     /// See ``Session/withPartitions(of:as:grace:_:)`` for when `work` runs.
     ///
     /// - Parameters:
-    ///   - rejoinTime: after a cancellation the partitions wait this long for a member with the same name, before they go to the others.
-    ///     It is rounded up to the TTL of a lease.
-    ///   - grace: the time from ``Partition/isStopping`` to the cancellation of `work`, for a last checkpoint. A loss cancels it at once.
+    ///   - rejoinTime: after a cancellation the partitions wait this long for a worker with the same name, before they
+    ///     go to the others. It is rounded up to the TTL of a lease.
+    ///   - grace: the time from ``Partition/isStopping`` to the cancellation of `work`, for a last checkpoint. A loss
+    ///     cancels it at once.
     public func join(
         as member: PartitionMember, timeToLive: Duration = .seconds(10), rejoinWithin rejoinTime: Duration = .zero,
         grace: Duration = .zero, _ work: @escaping @Sendable (Partition) async throws -> Void
@@ -205,13 +213,14 @@ extension PartitionGroup {
         }
     }
 
-    /// The same for work that needs the session.
+    /// Joins the group in the same way, for work that needs the session.
     package func joinWithSessions(
         as member: PartitionMember, timeToLive: Duration, rejoinWithin rejoinTime: Duration = .zero,
         _ work: @escaping @Sendable (Partition, Session) async throws -> Void
     ) async throws {
         try await stay(timeToLive: timeToLive, rejoinTime: rejoinTime) { session in
-            // A member that cannot read the table would only make the others move their partitions.
+            // Check the permission first: a worker that cannot read the table would only make the others move their
+            // partitions.
             _ = try await table()
             return try await session.joinOrSucceed(self, as: member)
         } work: {

@@ -12,7 +12,7 @@ final class StopSignal: Sendable {
         var count = 0
     }
 
-    /// How often stopping work looks for a loss.
+    /// How often work that is stopping checks whether it has lost what it holds.
     private static let lossInterval = Duration.milliseconds(20)
 
     private let state = Mutex(State())

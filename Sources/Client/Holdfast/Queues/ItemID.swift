@@ -3,7 +3,8 @@ internal import LinuxSystem
 
 /// The IDs that Holdfast gives to items: `t`, and 16 hexadecimal digits each for the time and a random number.
 ///
-/// The form tells an item from an application's key below the same name. The time lets workers find the oldest item without sorting.
+/// The format distinguishes an item from an application's key below the same name. The time lets workers find the
+/// oldest item without sorting.
 package enum ItemID {
     /// All new IDs are in this range. A permission for it covers neither the queue `NAME/urgent` nor the key `NAME/password`.
     package static let newRange = QueueLayout.newRange

@@ -9,7 +9,7 @@ internal import Synchronization
 
 /// An item of a ``WorkQueue`` that this worker has taken.
 public final class QueueItem: Sendable {
-    /// The same in all attempts, so that other systems can recognise a repeated one.
+    /// The ID is the same in all attempts, so that other systems can recognise a retry.
     public let id: String
     public let value: Value
     /// 1 for the first attempt.
@@ -21,8 +21,9 @@ public final class QueueItem: Sendable {
     private let keys: ItemKeys
     /// The value of the key that marks the item as taken. It differs for each attempt.
     private let mark: Value
-    /// A producer that writes the key itself may write it again. That is a new item, which this attempt must not remove.
-    /// Nil if a member has chosen the item: members then end the attempt too.
+    /// The condition that the item's key is unchanged. A producer that writes keys itself may overwrite it, which
+    /// creates a new item that this attempt must not remove. Nil if a member has chosen the item, because members then
+    /// end the attempt too.
     private let isUnchanged: Transaction.Condition?
     private let isGivenBack = Atomic(false)
     let client: HoldfastClient
@@ -81,7 +82,7 @@ public final class QueueItem: Sendable {
         }
         guard let (response, fence) = taken, let index = response.firstSuccess, index < ids.count else { return nil }
         do throws(HoldfastError) {
-            // A separate read, because the stored result of a repeated write lacks long values.
+            // A separate read, because the stored result of a retried write lacks long values.
             let found = try await queue.get([candidates[index].item, candidates[index].attempts])
             guard let item = found[0], let count = found[1] else {
                 await session.cleanUp(subject, release)
@@ -103,7 +104,8 @@ public final class QueueItem: Sendable {
         }
     }
 
-    /// Releases an item that has the ID, and so the attempts, of an earlier one.
+    /// Releases an item that has replaced an earlier one with the same ID, and resets the attempts that it has
+    /// inherited.
     private static func resetAttempts(of keys: ItemKeys, _ mark: Value, _ client: HoldfastClient)
         async throws(HoldfastError)
     {
@@ -126,7 +128,7 @@ public final class QueueItem: Sendable {
         return transaction.request
     }
 
-    /// That this attempt still has the item.
+    /// The condition that this attempt still has the item.
     var condition: Transaction.Condition { .value(client.absolute(keys.taken), equals: mark) }
 
     var isComplete: Bool { completed.load(ordering: .acquiring) }
@@ -134,14 +136,15 @@ public final class QueueItem: Sendable {
     /// Returns an error once another worker may have the item.
     func loss() async -> HoldfastError? {
         let loss = await client.lossOfEntry(keys.taken, of: "item \(id)") { $0.value == mark }
-        // The completion deletes the key too.
+        // Wait for a completion in progress, because it deletes the key too and must not count as a loss.
         while completing.load(ordering: .acquiring) > 0 {
             guard (try? await client.clock.sleep(for: .milliseconds(20))) != nil else { return nil }
         }
         return isComplete ? nil : loss
     }
 
-    /// Removes the item from the queue, and makes the operations in the same transaction: they take effect exactly once.
+    /// Removes the item from the queue, and executes the operations in the same transaction: they take effect exactly
+    /// once.
     ///
     /// - Throws: ``HoldfastError/Code/staleToken`` if the item is complete already, or another worker may have it.
     public func complete(with build: (inout Transaction.Operations) -> Void) async throws(HoldfastError) {
@@ -194,7 +197,7 @@ public final class QueueItem: Sendable {
             do throws(HoldfastError) {
                 try await setAside(reason, isMoved: true)
             } catch {
-                // The request is too large.
+                // If the request that moves the item is too large, mark the item as failed in place.
                 guard error.code == .invalidArgument || (error.kind == .limit && !error.isPassing) else { throw error }
                 #if Mutations
                     if hasMutation(.largeItemCannotFail) { throw error }
@@ -244,7 +247,8 @@ public final class QueueItem: Sendable {
         }
     }
 
-    /// An item that is not moved stays taken, without a lease.
+    /// Records the final failure of the item. An item that is not moved to the failed items stays taken, without a
+    /// lease.
     private func record(_ reason: Value, isMoved: Bool) async throws(HoldfastError) {
         let isDone = try await Self.change(keys, mark, client, if: isUnchanged) {
             $0.put(isMoved ? keys.failed : keys.taken, isMoved ? value : ItemKeys.failedMark)
@@ -254,7 +258,7 @@ public final class QueueItem: Sendable {
         if !isDone { try await Self.resetAttempts(of: keys, mark, client) }
     }
 
-    /// Call it before the release.
+    /// Makes this attempt not count. Call it before the release.
     func takeBackAttempt() async {
         do throws(HoldfastError) {
             guard isOfService else { return try await lowerAttempts() }
@@ -267,7 +271,7 @@ public final class QueueItem: Sendable {
         }
     }
 
-    /// The attempts are the version of a key, which only a deletion lowers.
+    /// The number of attempts is stored as the version of a key, so it can be lowered only by deleting that key.
     private func lowerAttempts() async throws(HoldfastError) {
         #if Mutations
             if hasMutation(.stopUsesAttempt) { return }
@@ -309,7 +313,8 @@ public final class QueueItem: Sendable {
         "an item of queue \(client.absolute(queue))"
     }
 
-    /// Makes the operations if this attempt still has the item and the condition holds. Returns whether it made them.
+    /// Executes the operations if this attempt still has the item and the condition holds. Returns whether it executed
+    /// them.
     private static func change(
         _ keys: ItemKeys, _ mark: Value, _ client: HoldfastClient, if condition: Transaction.Condition? = nil,
         isFinal: Bool = false,

@@ -16,7 +16,8 @@ extension WorkQueue {
         var id: [UInt8]
         /// Whether the item was too large to be moved.
         var isInPlace: Bool
-        /// That of the failure, if the item was read. A newer item with the same ID may fail later.
+        /// The revision of the failure, if the item was read. It distinguishes this item from a newer one with the same
+        /// ID that fails later.
         var revision: Revision?
     }
 
@@ -41,7 +42,7 @@ extension WorkQueue {
         try await remove(item.place, puttingBack: nil)
     }
 
-    /// Retries or discards each failed item once, although running workers make retried ones fail again.
+    /// Retries or discards each failed item once, even if running workers make retried items fail again meanwhile.
     ///
     /// - Parameter progress: gets the number of items so far.
     package func removeFailed(retrying: Bool, progress: (Int) -> Void = { _ in }) async throws(HoldfastError) {
@@ -103,7 +104,7 @@ extension WorkQueue {
         return Array(places.sorted { Key($0.id) < Key($1.id) }.prefix(limit))
     }
 
-    /// One item at a time, because each may be as large as a request.
+    /// Reads one item at a time, because each may be as large as a request.
     private func failedItem(at place: FailedPlace) async throws(HoldfastError) -> FailedItem? {
         let keys = ItemKeys(place.id, in: self)
         let found = try await get(place.isInPlace ? [keys.item, keys.failedInPlace] : [keys.failed, keys.attempts])

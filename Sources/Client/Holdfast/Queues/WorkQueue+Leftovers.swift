@@ -1,17 +1,18 @@
 internal import EtcdAPI
 
-/// Deletes records that no worker would come across again.
+/// Deletes leftover records that no worker would ever visit again.
 extension WorkQueue {
     private static let leftoverInterval = Duration.seconds(60)
-    /// The keys that one transaction looks for. Workers need members that allow 70 operations.
+    /// The number of keys that one transaction checks. Workers already need a `--max-txn-ops` of at least 70.
     private static let countedMax = 64
 
-    /// `make-mirror` copies no leases, so the items that were taken would never come back.
+    /// Deletes the marks of taken items that have no lease. `make-mirror` copies no leases, so those items would never
+    /// come back.
     func removeMarksWithoutLease() async throws(HoldfastError) {
         var size = PageSize(keysMax: client.configuration.instruments.slice(1_000))
         var rest: KeyRange? = .prefix(taken)
         while let range = rest {
-            // At the current revision, which no compaction can remove.
+            // Read at the current revision, which no compaction can remove.
             let read = try await size.page(of: range, from: client)
             rest = read.rest
             for mark in read.page.content where mark.lease == nil && mark.value != ItemKeys.failedMark {
@@ -24,7 +25,7 @@ extension WorkQueue {
         }
     }
 
-    /// Those of items that were deleted by hand.
+    /// Deletes the attempt counts of items that were deleted by hand.
     func removeAttemptsWithoutItem() async throws(HoldfastError) {
         var last: [UInt8]?
         while case let page = try await ids(below: attempts, after: last), let end = page.last {
@@ -38,7 +39,7 @@ extension WorkQueue {
         }
     }
 
-    /// One page of them.
+    /// Returns one page of the IDs below a prefix.
     private func ids(below prefix: Key, after id: [UInt8]?) async throws(HoldfastError) -> [[UInt8]] {
         var page: [[UInt8]] = []
         try await scan(prefix, after: id, atMost: client.configuration.instruments.slice(Self.pageKeysMax)) {
@@ -56,7 +57,8 @@ extension WorkQueue {
         }
     }
 
-    /// Runs until the task is cancelled. It reads only counts, unless there are more attempts than failed and taken items.
+    /// Removes leftovers periodically, until the task is cancelled. It reads only counts, unless there are more attempt
+    /// records than failed and taken items.
     func removeLeftovers() async {
         let requests = [attempts, failed, taken].map { prefix in
             var request = RangeRequest(key: prefix.bytes, rangeEnd: KeyRange.prefix(prefix).end)

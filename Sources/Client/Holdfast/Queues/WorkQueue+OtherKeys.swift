@@ -11,12 +11,13 @@ extension WorkQueue {
         WorkQueue(name: name, client: client, hasOwnIDs: true, mayUseService: mayUseService)
     }
 
-    /// Whether only ``withOwnIDs()`` would make an item of the key.
+    /// Whether the key would be an item only with ``withOwnIDs()``.
     func isOther(_ found: KeyValue, below prefix: Key) -> Bool {
         found.lease == nil && Self.id(in: found.key, below: prefix).map { !isItemID($0) } == true
     }
 
-    /// The first of them, if it is on the first page before or behind the items. It does not read the items, as ``status()`` does.
+    /// Returns the first key that is not an item, if there is one in the first pages before or after the items. Unlike
+    /// ``status()``, it does not read the items.
     package func firstOtherKey() async throws(HoldfastError) -> Key? {
         guard !hasOwnIDs else { return nil }
         let sides = [
@@ -38,7 +39,7 @@ extension WorkQueue {
 
     private static let (otherPagesMax, otherPageKeys) = (16, 100)
 
-    /// For a worker. A user who may read only the items learns nothing.
+    /// Reports once if there is a key that is not an item. It does nothing for a user who may read only the items.
     func lookForOtherKey() async {
         guard !hints.hasReportedOtherKey.load(ordering: .relaxed), !hints.isConfined.load(ordering: .relaxed) else {
             return

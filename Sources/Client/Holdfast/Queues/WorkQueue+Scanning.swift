@@ -6,11 +6,12 @@ internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
 
-/// Reads the keys of one queue. Those of queues whose names continue its name with a slash lie between them.
+/// Reads the keys of one queue. They are interleaved with the keys of nested queues, such as `mail/urgent` within
+/// `mail`.
 extension WorkQueue {
     static let pageKeysMax = 10_000
 
-    /// The items of such a queue would be the records of another.
+    /// Rejects names whose items would collide with the records of another queue, or with the positions of feeds.
     func checkName() throws(HoldfastError) {
         if let suffix = QueueLayout.reservedSuffix(in: name.bytes) {
             throw HoldfastError(.invalidArgument, .notApplied, "no part of a queue's name can end with \(suffix)")
@@ -24,7 +25,8 @@ extension WorkQueue {
         }
     }
 
-    /// The permission for a queue is a range of keys, and that of `mail` would cover the items of `mail/t19`.
+    /// Rejects names such as `mail/t19`. The permission for a queue is a range of keys, and that of `mail` would cover
+    /// their items.
     func checkNameForNewItems() throws(HoldfastError) {
         try checkName()
         let range = Key(ItemID.newRange.start)..<Key(ItemID.newRange.end)
@@ -44,7 +46,8 @@ extension WorkQueue {
         return hasOwnIDs || QueueLayout.isChosenByHoldfast(id)
     }
 
-    /// Nil for a key that is not of this queue. Candidates and registrations have a lease, and no ID that Holdfast chooses.
+    /// Returns the item's ID; nil for a key that is not of this queue. Keys of candidates and registrations are
+    /// recognised by having a lease and an ID that Holdfast did not choose.
     func id(of found: KeyValue, below prefix: Key) -> [UInt8]? {
         guard let id = Self.id(in: found.key, below: prefix), isItemID(id) else { return nil }
         return found.lease == nil || prefix == taken || QueueLayout.isChosenByHoldfast(id) ? id : nil

@@ -6,11 +6,12 @@ internal import EtcdAPI
 internal import HoldfastAPI
 internal import Synchronization
 
-/// What earlier takes have found out. It only saves requests.
+/// What earlier attempts to take an item have found out. The hints only save requests, and no guarantee depends on
+/// them.
 final class QueueHints: Sendable {
     /// Where the last search ended, if it had to pass many taken items.
     let position = Mutex<[UInt8]?>(nil)
-    /// Whether no item was free after the last one that a member has given out.
+    /// Whether no further item was free when a member last handed one to this worker.
     let isDrained = Atomic(false)
     let lacksServiceUntil = Mutex<HoldfastClock.Instant?>(nil)
     /// Whether this user or server cannot use the ``WorkerLine``.
@@ -21,11 +22,12 @@ final class QueueHints: Sendable {
     let hasWarnedOfLongID = Atomic(false)
 }
 
-/// Finds the oldest items that no worker has, without reading all taken ones: a range of IDs with as many marks as items has none.
+/// Finds the oldest free items without reading all taken ones. A range of IDs is skipped if it has as many marks as
+/// items.
 extension WorkQueue {
     private static let searchPageKeys = 32
 
-    /// Returns the IDs, and a revision after which every other item that is free has changed.
+    /// Returns the IDs of free items, and a revision. Every other item that is free has changed after that revision.
     func freeItems() async throws(HoldfastError) -> Read<[[UInt8]]> {
         try checkName()
         return try await withinPermission { () throws(HoldfastError) in try await searchFreeItems() }
@@ -106,7 +108,8 @@ extension WorkQueue {
             ranges.flatMap { range in [items, taken].map { range.request(below: $0, limit: nil) } })
         let found = ranges.indices.filter { index in
             let (all, busy) = (counts.content[2 * index].count, counts.content[2 * index + 1].count)
-            // More marks than items: items were deleted while they were taken, and the counts say nothing.
+            // If there are more marks than items, items were deleted while they were taken, and the counts prove
+            // nothing.
             return all > 0 && all != busy
         }
         return Read(found.reversed().map { ranges[$0] }, at: counts.revision)

@@ -8,9 +8,10 @@ internal import LinuxSystem
 internal import Protobuf
 internal import Synchronization
 
-/// Members find, take and finish items. The other files do the same with plain keys, for etcd and for clusters below feature level 7.
+/// Uses the cluster's queue service, in which members find, take and finish items. The other files do the same with
+/// plain keys, for etcd and for clusters below feature level 7.
 extension WorkQueue {
-    /// So long after the cluster has lacked the service, a worker tries it again.
+    /// How long a worker waits before it tries the queue service again, after finding that the cluster lacks it.
     private static let serviceRetryTime = Duration.seconds(60)
 
     /// For tests: the same queue as it works on etcd.
@@ -24,7 +25,8 @@ extension WorkQueue {
         mayUseService && hints.lacksServiceUntil.withLock { $0 }.map { $0 <= HoldfastClock().now } ?? true
     }
 
-    /// Whether the cluster lacks the service, or does not search past so many other keys. The queue remembers that.
+    /// Whether the error means that the cluster lacks the service, or has given up searching past too many other keys.
+    /// If so, the queue does not use the service for a while.
     private func isUnserved(_ error: HoldfastError) -> Bool {
         guard error.lacksUpdates || error.needsSplit else { return false }
         hints.lacksServiceUntil.withLock { $0 = HoldfastClock().now + Self.serviceRetryTime }
@@ -47,7 +49,8 @@ extension WorkQueue {
         }
     }
 
-    /// `queue list` counts the entries of this lock. The entry ends with the session, and nothing else depends on it.
+    /// Registers the worker as an entry of a shared lock, which `queue list` counts. The entry ends with the session,
+    /// and nothing else depends on it.
     private func register(_ session: Session) async {
         guard (try? session.names.take("lock \(lockName)")) != nil else { return }
         var request = AcquireRequest()

@@ -24,7 +24,8 @@ extension WorkQueue {
                 continue
             }
             if revision == 0 { revision = page.revision.number }
-            // A page has the same IDs of all four prefixes, so it ends with the shortest of those that have more.
+            // A page must cover the same IDs under all four prefixes. So it ends at the lowest last ID among the
+            // prefixes that have more.
             let end = zip(prefixes, page.content).compactMap { prefix, range in
                 range.more
                     ? range.kvs.last.map { QueueLayout.successor(of: $0.key.dropFirst(prefix.bytes.count)) } : nil
@@ -53,7 +54,7 @@ extension WorkQueue {
     private func request(for prefix: Key, from id: [UInt8], at revision: Int64) -> RangeRequest {
         var request = RangeRequest(key: prefix.bytes + id, rangeEnd: KeyRange.prefix(prefix).end)
         if prefix == items, let bounds = readableIDs {
-            // A page that begins behind them reads their last possible key.
+            // Clamp the start to the readable IDs. A page that would begin after them reads their last possible key.
             let start = min(max(Key(id), Key(bounds.start)), Key(bounds.end.dropLast() + Array("f~".utf8)))
             (request.key, request.rangeEnd) = (prefix.bytes + start.bytes, prefix.bytes + bounds.end)
         }

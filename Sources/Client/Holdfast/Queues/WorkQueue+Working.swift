@@ -28,7 +28,8 @@ extension WorkQueue {
         }
     }
 
-    /// The worker is at fault, and not the item. The work ends with the cause, and the attempt does not count.
+    /// An error for which the worker is at fault, and not the item. The work ends by throwing the cause, and the
+    /// attempt does not count.
     package struct UnfitWorker: Error {
         package let cause: any Error
 
@@ -38,15 +39,15 @@ extension WorkQueue {
     /// Processes items one after the other, oldest first, until the task is cancelled. It waits through outages.
     ///
     /// An item is complete when `process` returns. If `process` throws, or this program fails, the item is tried again.
-    /// The cluster rejects the writes of `process` once another worker may have the item.
-    /// On etcd that covers only changes of keys without a ``RequestID`` of the application.
+    /// The cluster rejects the writes of `process` once another worker may have the item. On etcd that covers only
+    /// changes of keys without a ``RequestID`` of the application.
     ///
     /// If the task is cancelled and `process` then throws, the item comes back at once, and the attempt does not count.
     ///
-    /// Writes wait for the rate of a quota, also those of `process`.
+    /// Writes that exceed a quota's rate limit wait instead of failing, also those of `process`.
     ///
-    /// `process` is cancelled when the item is lost. A worker that has lost its session waits before it takes the next item: a second at
-    /// first, and up to 32 after further losses.
+    /// `process` is cancelled when the item is lost. A worker that has lost its session waits before it takes the next
+    /// item: a second at first, and up to 32 after further losses.
     ///
     /// - Parameter timeToLive: the time until the item of a worker that has failed comes back.
     public func work(
@@ -57,7 +58,7 @@ extension WorkQueue {
         try await work(retries, timeToLive: timeToLive, while: { true }) { item, _ in try await process(item) }
     }
 
-    /// The same until `goesOn` returns false after an attempt.
+    /// Processes items until `goesOn` returns false after an attempt.
     package func work(
         _ retries: Retries, timeToLive: Duration, while goesOn: @escaping () -> Bool,
         isolation: isolated (any Actor)? = #isolation, _ process: @escaping (QueueItem, Session) async throws -> Void
@@ -133,7 +134,7 @@ extension WorkQueue {
             return false
         }
         do throws(HoldfastError) {
-            // Also after a cancellation: the work is done.
+            // Complete the item even after a cancellation, because the work is done.
             try await HoldfastClient.recordingWork { () throws(HoldfastError) in
                 if !item.isComplete { try await item.complete(isFinal: true) { _ in } }
             }

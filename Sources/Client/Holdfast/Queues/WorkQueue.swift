@@ -28,7 +28,7 @@ public struct WorkQueue: Sendable {
     var failed: Key { Key(name.bytes + ".failed/".utf8) }
     var failedInPlace: Key { Key(name.bytes + ".attempts/failed/".utf8) }
 
-    /// The lock in which the workers have entries. It has no prefix before it.
+    /// The name of the lock in which the workers have entries. Use it with a client without a prefix.
     var lockName: String {
         let bytes = client.absolute(name).bytes
         return QueueLayout.workersLock + (String(validating: bytes, as: UTF8.self) ?? FencingToken.escaped(bytes))
@@ -51,20 +51,22 @@ public struct WorkQueue: Sendable {
         }
     }
 
-    /// The parts of the ID of the first item that a request adds. They are the same each time that it is repeated with this expiry.
+    /// The parts of the ID of the first item that a request adds. They are the same for each retry with this expiry.
     func firstID(of id: RequestID) async throws(HoldfastError) -> (time: UInt64, random: UInt64) {
         let name = SHA256.of(Array(id.text.utf8)).bytes.prefix(16).reduce(into: (UInt64(0), UInt64(0))) { name, byte in
             name = (name.1, name.0 << 8 | UInt64(byte))
         }
-        // The time of an attempt that was rejected may expire before the request does, so each expiry has its own.
+        // Each expiry gets its own stored time, because the time stored for a rejected attempt may expire before the
+        // request does.
         var timeID = RequestID(
             "holdfast/queue/\(QueueLayout.digits(name.0))\(QueueLayout.digits(name.1))/\(id.expiry ?? 0)")
         timeID.expiry = id.expiry
         return (try await timeOfFirstRequest(timeID), name.0)
     }
 
-    /// The key of an item begins with the time, and a repeated request must have the same key. So the time is stored first, as the result
-    /// of another request: the ID of a short lease, which every user may choose.
+    /// Returns the time at which the request was first sent. The key of an item begins with that time, and a retry must
+    /// have the same key. So the time is stored first, as the result of another request: the ID of a short lease, which
+    /// every user may choose.
     private func timeOfFirstRequest(_ id: RequestID) async throws(HoldfastError) -> UInt64 {
         let now = Int64(Clocks.realtime() & ~0xFFF | SystemRandom.seed() & 0xFFF)
         do throws(HoldfastError) {
@@ -76,7 +78,7 @@ public struct WorkQueue: Sendable {
             do throws(HoldfastError) {
                 result = try await client.report(on: id).result
             } catch var failure {
-                // The ID was used before.
+                // The request ID was used before, so an earlier write may have been applied.
                 failure.outcome = .unknown
                 throw failure
             }
@@ -95,7 +97,7 @@ extension HoldfastClient {
 }
 
 extension WorkQueue {
-    /// A transaction puts its own client's prefix before each key.
+    /// Rejects a queue of a client with another prefix, because a transaction adds its own client's prefix to each key.
     func check(isOf other: HoldfastClient) throws(HoldfastError) {
         try checkNameForNewItems()
         guard client.prefix.utf8.elementsEqual(other.prefix.utf8) else {
@@ -116,7 +118,7 @@ extension Transaction.Operations {
 }
 
 extension Transaction {
-    /// The request with keys for the new items that follow from its ID, so that a repeated transaction has the same contents.
+    /// The request, with the keys of new items derived from its request ID, so that a retry has the same contents.
     func request(namingItemsAfter id: RequestID?) async throws(HoldfastError) -> TxnRequest {
         guard let id, let (time, random) = try await items.first?.queue.firstID(of: id) else { return request }
         var keys: [[UInt8]: [UInt8]] = [:]
@@ -145,12 +147,12 @@ extension TransactionScope {
 /// The number of items of a queue in each state.
 public struct QueueStatus: Hashable, Sendable {
     public var waiting: Int
-    /// A worker has them, or they wait for their next attempt.
+    /// The items that a worker has, or that wait for their next attempt.
     public var taken: Int
     public var failed: Int
     /// Keys below `NAME/` and `NAME.failed/` that are items only with ``WorkQueue/withOwnIDs()``.
     public var otherKeys = 0
-    /// Up to ten of them.
+    /// Up to ten of the keys that ``otherKeys`` counts.
     public var firstOtherKeys: [Key] = []
 }
 

@@ -3,9 +3,11 @@ internal import HoldfastAPI
 internal import Protobuf
 internal import Synchronization
 
-/// For clusters without the service: the place of an idle worker in the lock `holdfast/queues/NAME`. Only the holder watches the queue, so an item wakes one worker.
+/// For clusters without the queue service: the place of an idle worker in the lock `holdfast/queues/NAME`. Only the
+/// holder watches the queue, so a new item wakes only one worker.
 ///
-/// No guarantee depends on the lock. So a waiter may remove a holder that has failed, without waiting for the end of its lease.
+/// No guarantee depends on the lock. So a waiter may remove a holder that has failed, without waiting for the end of
+/// its lease.
 struct WorkerLine {
     private let queue: WorkQueue
     private let entry: AcquiredEntry
@@ -69,13 +71,14 @@ struct WorkerLine {
         }
     }
 
-    /// Runs until it is cancelled. However many workers wait, together they look about a hundred times a second.
+    /// Removes holders that have stalled, until the task is cancelled. However many workers wait, together they check
+    /// about a hundred times a second.
     private func removeFailedHolders() async -> HoldfastError? {
         let patience = Duration.seconds(1) + .milliseconds(10) * entry.behind
         var (suspect, count) = (Int64?.none, 1)
         while (try? await queue.client.clock.sleep(for: suspect == nil ? patience : Self.stall)) != nil {
             let hasItems = (try? await queue.freeItems().content.isEmpty) == false
-            // One more, which is the next suspect.
+            // Read one more token than will be removed: it is the next suspect.
             let ahead = hasItems ? (try? await tokensAhead(atMost: count + 1)) ?? [] : []
             guard ahead.first != nil, ahead.first == suspect else {
                 (suspect, count) = (suspect == nil ? ahead.first : nil, 1)

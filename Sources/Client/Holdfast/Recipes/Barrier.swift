@@ -14,7 +14,7 @@ public struct Barrier: Sendable {
                 $0.otherwise { $0.put(key, "", lease: lease) }
             }
         } catch {
-            // A user who may only write cannot compare. Without a lease the result does not depend on that.
+            // A user with only write permission cannot compare. Without a lease a plain put has the same result.
             guard error.code == .permissionDenied, lease == nil else { throw error }
             try await client.put(key, "")
         }

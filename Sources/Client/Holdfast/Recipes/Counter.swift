@@ -11,7 +11,7 @@ public struct Counter: Sendable {
 
     /// Adds an amount exactly once, and returns the new value.
     ///
-    /// - Parameter id: a repeated addition with this ID changes nothing, and has the result of the first one.
+    /// - Parameter id: a retry with this ID changes nothing, and returns the result of the first addition.
     @discardableResult
     public func add(_ amount: Int = 1, id: RequestID? = nil) async throws(HoldfastError) -> Int {
         guard let sum = try await add(amount, within: .min ... .max, id: id) else {
@@ -42,7 +42,8 @@ public struct Counter: Sendable {
         return try await addByComparing(amount, within: limits)
     }
 
-    /// An attempt whose response was lost may have reached a member at which the upgrade was finished.
+    /// Throws unless the rejected addition was certainly not applied. An earlier attempt whose response was lost may
+    /// have reached a member that had finished the upgrade.
     private func requireNotApplied(_ rejection: HoldfastError) async throws(HoldfastError) {
         var failure = HoldfastError(.unavailable, .unknown, "the response to an addition was lost during an upgrade")
         do throws(HoldfastError) {

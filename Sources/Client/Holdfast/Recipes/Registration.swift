@@ -4,7 +4,7 @@
 
 internal import EtcdAPI
 
-/// A key of a session that is there while a service is ready. It never replaces or deletes the key of another session.
+/// A key of a session that exists while a service is ready. It never replaces or deletes the key of another session.
 package struct Registration: Sendable {
     package let session: Session
     private let key: Key
@@ -43,14 +43,15 @@ package struct Registration: Sendable {
             }
         #endif
         let outcome = try await client.transaction {
-            // That is also true of a missing key.
+            // A missing key has no lease either, so it passes this comparison.
             $0.when(.comparison(Transaction.Comparison(key, .equal, .lease(nil))))
             $0.then { $0.put(key, value, lease: session.lease) }
         }
         return outcome.isSuccess ? true : try await client.get(key).content?.lease == session.lease
     }
 
-    /// Deletes the key, if it is this session's. That goes on when the task is cancelled, and is repeated after an error.
+    /// Deletes the key, if it is this session's. The deletion continues when the task is cancelled, and is retried
+    /// after an error.
     package func remove() async { await session.cleanUp(subject) { () throws(HoldfastError) in try await delete() } }
 
     private func delete() async throws(HoldfastError) {

@@ -22,7 +22,7 @@ extension Session {
         func key(_ rest: String) -> Key { Key(name.bytes + "/\(rest)".utf8) }
         let (all, start, places) = (KeyRange.prefix(key("")), key("start"), key("places/"))
         let place = key("places/\(lease)")
-        // Other keys belong to barriers whose names continue this one.
+        // Other keys below the name belong to barriers whose names begin with this one.
         func isPlace(_ found: KeyValue) -> Bool {
             found.lease.map { key("places/\($0)") } == found.key
         }
@@ -51,7 +51,7 @@ extension Session {
         } catch {
             await giveUp(place, created: arrived)
             guard hasFinished, var failure = error as? HoldfastError else { throw error }
-            // The work is done, so the caller must not take the call for one that it can repeat.
+            // The work is done, so the error must not suggest that a retry is safe.
             failure.outcome = .unknown
             throw failure
         }

@@ -15,10 +15,10 @@ struct FencingContext: Sendable {
 
     private struct Grant {
         var token: FencingToken
-        /// True while it is held, for servers that do not know fencing tokens.
+        /// A condition that is true while the resource is held, for servers that do not support fencing tokens.
         var condition: Transaction.Condition?
         var isExclusive: Bool
-        /// The client that has got it; nil if another process has.
+        /// The client that has acquired the resource; nil if another process has.
         var origin: ClientRuntime?
     }
 
@@ -29,14 +29,15 @@ struct FencingContext: Sendable {
     /// The items of queues that this code has not completed yet.
     var openItems: [QueueItem] { items.filter { !$0.isComplete } }
 
-    /// With the keys as they are in the store, including a client's prefix.
+    /// The conditions have the keys as they are in the store, including a client's prefix.
     var conditions: [Transaction.Condition] { grants.compactMap(\.condition) + openItems.map(\.condition) }
 
     var tokens: [FencingToken] { grants.map(\.token) }
 
     var isEmpty: Bool { grants.isEmpty && items.isEmpty }
 
-    /// Without what other clusters have granted, which this one would reject. Their sessions still count.
+    /// This context without the tokens and items of other clusters, which the client's cluster would reject. Their
+    /// sessions still count.
     func known(to client: HoldfastClient) async throws(HoldfastError) -> FencingContext {
         var known = self
         for origin in grants.compactMap(\.origin) + items.map(\.client.runtime) where origin !== client.runtime {
@@ -54,7 +55,7 @@ struct FencingContext: Sendable {
         grants.contains { $0.origin == nil && $0.condition == nil } || (!isGuarded && !conditions.isEmpty)
     }
 
-    /// With a condition for each token.
+    /// A copy of this context with a condition for each token.
     func adding(conditions find: (FencingToken) async throws(HoldfastError) -> Transaction.Condition)
         async throws(HoldfastError) -> FencingContext
     {
@@ -65,7 +66,8 @@ struct FencingContext: Sendable {
         return context
     }
 
-    /// The token for a consumer's commit. It does not fall when an inner lock is released, which would look like a former holder.
+    /// The token for a consumer's commit. It does not decrease when an inner lock is released, because the commit would
+    /// then be rejected as that of a former holder.
     func commitToken(of consumer: String, in topic: String) -> Int64? {
         guard let highest = tokens.map(\.number).max(), let commits else { return nil }
         return commits.byConsumer.withLock { known in
@@ -130,7 +132,7 @@ extension HoldfastClient {
         for token: FencingToken, isExclusive: Bool, isBounded: Bool = false, _ name: String
     ) async throws(HoldfastError) {
         guard try await fencingContext.known(to: self).excludes(token, isExclusive: isExclusive) else { return }
-        // A daemon inherits the token of a lock that was released long ago.
+        // The token may be stale: a daemon can inherit the token of a lock that was released long ago.
         if let stale = await staleTokenError() { throw stale }
         var error = HoldfastError(
             isBounded ? .timedOut : .failedPrecondition, .notApplied,
@@ -139,7 +141,8 @@ extension HoldfastClient {
         throw error
     }
 
-    /// A restored cluster has a new ID at the old addresses, and must still reject the old tokens.
+    /// Whether the two clients use different clusters. The cluster ID alone does not decide that: a restored cluster
+    /// has a new ID at the old addresses, and must still reject the old tokens.
     fileprivate func hasOtherCluster(than other: ClientRuntime) async throws(HoldfastError) -> Bool {
         guard Set(configuration.endpoints).isDisjoint(with: other.configuration.endpoints), other.clusterID != 0 else {
             return false

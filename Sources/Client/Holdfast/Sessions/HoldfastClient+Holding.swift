@@ -107,7 +107,7 @@ extension HoldfastClient {
                 }
                 pause = .zero
             } catch let error as HoldfastError where error.isWrongPassword {
-                // Its lease may still be renewed.
+                // The entry's lease may still be renewed.
                 return HoldfastError(
                     .sessionExpired, .notApplied,
                     "the password has changed, so this client would not notice the loss of \(what)")
@@ -122,7 +122,7 @@ extension HoldfastClient {
                         "the user may no longer read its entry of \(what), so this client would not notice its loss: grant readwrite for it again"
                     )
                 }
-                // Without a watch, as beyond a quota of watchers, it reads the key again and again.
+                // Without a watch, for example when the quota of watchers is reached, poll the key.
                 pause = .seconds(1)
             }
         }
@@ -130,7 +130,7 @@ extension HoldfastClient {
     }
 }
 
-/// Shows cancelled code whether it may take its time, or another client may have its resource already.
+/// Lets cancelled work find out whether it may take its time to stop, or another client may already have its resource.
 package final class Holding: Sendable {
     @TaskLocal package static var current: Holding?
 
@@ -154,7 +154,8 @@ package final class Holding: Sendable {
         lose()
     }
 
-    /// Cancelled work may take long to stop, and must still learn of a loss. This ignores the cancellation of its own task.
+    /// Watches for a loss while cancelled work stops, which may take long. This ignores the cancellation of its own
+    /// task.
     ///
     /// - Parameters:
     ///   - stop: has an element when the work is cancelled, and finishes when it has ended.

@@ -65,7 +65,7 @@ public struct Lease: Hashable, Sendable {
     public var remaining: Duration
     /// The keys that are deleted with the lease, if they were requested.
     public var keys: [Key] = []
-    /// From a grant: writes with this token succeed only while the lease exists. See ``withFencingTokens(_:isolation:_:)``.
-    /// Nil on etcd, and for members of 0.3.0.
+    /// Set by ``HoldfastClient/grantLease(timeToLive:id:)``. Writes with this token succeed only while the lease
+    /// exists: see ``withFencingTokens(_:isolation:_:)``. Nil on etcd, and for members of 0.3.0.
     public var token: FencingToken?
 }

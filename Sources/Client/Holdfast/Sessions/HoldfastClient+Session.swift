@@ -1,17 +1,19 @@
 extension HoldfastClient {
-    /// Creates a session, keeps it alive while `body` runs, and ends it. `body` begins with most of the TTL ahead, also after an outage.
+    /// Creates a session, keeps it alive while `body` runs, and ends it. `body` begins with most of the TTL ahead, also
+    /// after an outage.
     ///
-    /// `body` runs in the caller's isolation, so an actor can use its state there. It runs in a task of its own, which is cancelled when the session may have expired. Cancellation is cooperative:
-    /// if `body` ignores it, `body` continues, and this function returns only after it. Its writes through this client fail nevertheless.
-    /// For effects outside the cluster, use a fencing token. The lease is renewed until `body` has ended, and then revoked.
+    /// `body` runs in the caller's isolation, so an actor can use its state there. It runs in a task of its own, which
+    /// is cancelled when the session may have expired. Cancellation is cooperative: if `body` ignores it, `body`
+    /// continues, and this function returns only after it. Its writes through this client fail nevertheless. For
+    /// effects outside the cluster, use a fencing token. The lease is renewed until `body` has ended, and then revoked.
     ///
     /// - Parameters:
-    ///   - timeToLive: how long the cluster waits for a renewal before other clients can get what this session held. At least 100 ms.
-    ///     A session with much less than two seconds does not survive a leader change.
-    ///   - lockDelay: if the session is lost while it holds a lock or leads, the next holder waits for this time, up to ten minutes.
-    ///     For resources that cannot check fencing tokens; see <doc:LocksAndFencing>.
-    /// - Throws: ``HoldfastError/Code/sessionExpired`` if the session was lost before `body` ended, whatever `body` returned or
-    ///   threw; otherwise the error of `body`.
+    ///   - timeToLive: how long the cluster waits for a renewal before other clients can get what this session held. At
+    ///     least 100 ms. A session with much less than two seconds does not survive a leader change.
+    ///   - lockDelay: if the session is lost while it holds a lock or a leadership, the next holder waits for this
+    ///     time, up to ten minutes. For resources that cannot check fencing tokens; see <doc:LocksAndFencing>.
+    /// - Throws: ``HoldfastError/Code/sessionExpired`` if the session was lost before `body` ended, whatever `body`
+    ///   returned or threw; otherwise the error of `body`.
     @discardableResult
     public func withSession<Success>(
         timeToLive: Duration = .seconds(10), lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
@@ -20,7 +22,8 @@ extension HoldfastClient {
         try await withSession(timeToLive: timeToLive, lockDelay: lockDelay, keepsResult: false, body)
     }
 
-    /// - Parameter keepsResult: for a `body` that only holds a lock or leads, and so has checked the session itself.
+    /// - Parameter keepsResult: for a `body` that only holds a lock or a leadership, and so has checked the session
+    ///   itself.
     func withSession<Success>(
         timeToLive: Duration, lockDelay: Duration, keepsResult: Bool, isolation: isolated (any Actor)? = #isolation,
         _ body: (Session) async throws -> Success
@@ -30,7 +33,7 @@ extension HoldfastClient {
         }
     }
 
-    /// Runs `body` with the first session of a lease. It is not cancelled when that is lost.
+    /// Runs `body` with the first session of a lease. `body` is not cancelled when that session is lost.
     func withLease<Success>(
         timeToLive: Duration, lockDelay: Duration = .zero, isolation: isolated (any Actor)? = #isolation,
         _ body: (Session) async throws -> Success
@@ -42,13 +45,15 @@ extension HoldfastClient {
         return try result.get()
     }
 
-    /// Whether a new session can get back what was lost. That is not so for what an enclosing scope or a parent process has held.
+    /// Whether a new session can reacquire what was lost. It cannot if an enclosing scope or a parent process held the
+    /// resource.
     package func isOwnLoss(_ error: HoldfastError) async -> Bool {
         guard error.kind == .lost, FencingContext.current.isAlive else { return false }
         return error.code == .sessionExpired ? true : await staleTokenError() == nil
     }
 
-    /// Asks the cluster whether the tokens of this task are valid. Nil also if there is no answer.
+    /// Asks the cluster whether the tokens of this task are valid. Returns nil if they are, or if the cluster does not
+    /// respond.
     func staleTokenError() async -> HoldfastError? {
         guard !fencingContext.isEmpty else { return nil }
         do throws(HoldfastError) {

@@ -9,15 +9,17 @@ internal import LinuxSystem
 internal import Protobuf
 internal import Synchronization
 
-/// What a call has attached to the lease blocks other clients until it is removed, or the session ends.
-/// So a cleanup that fails goes on after its call has returned, for as long as the session lives.
+/// Removes what a call has attached to the lease, such as a lock entry. That blocks other clients until it is removed
+/// or the session ends, so a failed cleanup is retried after its call has returned, for as long as the session lasts.
 ///
-/// A cleanup has a *subject*, such as `lock jobs`. Those of one subject run in order, and no subject waits for another.
-/// Each removal names what it removes by a token or a revision, because an attempt that has timed out may arrive after the next acquisition.
+/// A cleanup has a *subject*, such as `lock jobs`. Cleanups of one subject run in order, and no subject waits for
+/// another. Each removal identifies its target by a token or a revision, because an attempt that has timed out may
+/// arrive after the next acquisition.
 extension Session {
     typealias Cleanup = @Sendable () async throws(HoldfastError) -> Void
 
-    /// The cleanups of each subject that have failed, and the later ones. A task works on them while there are any.
+    /// The pending cleanups of each subject: one that has failed, and those queued behind it. A task retries them while
+    /// there are any.
     final class Cleanups: Sendable {
         fileprivate struct Pending {
             var cleanups: [Cleanup] = []
@@ -32,10 +34,11 @@ extension Session {
         fileprivate subscript(subject: String) -> Pending? { pending.withLock { $0[subject] } }
     }
 
-    /// Waits for one attempt, unless earlier cleanups of the subject are pending.
+    /// Runs a cleanup, and waits for its first attempt. If earlier cleanups of the subject are pending, it only queues
+    /// this one.
     func cleanUp(_ subject: String, _ cleanup: @escaping Cleanup) async { await cleanUp([subject], cleanup) }
 
-    /// The same for one removal of several subjects. The later calls of each wait for it.
+    /// Runs one cleanup that covers several subjects. Later calls for any of them wait for it.
     func cleanUp(_ subjects: [String], _ cleanup: @escaping Cleanup) async {
         if subjects.allSatisfy({ cleanups[$0] == nil }) {
             guard let error = await failure(of: cleanup) else { return }
@@ -66,7 +69,7 @@ extension Session {
         guard let before = cleanups[subject] else { return }
         let deadline = HoldfastClock().now + client.configuration.requestTimeout
         while let pending = cleanups[subject] {
-            // The first attempt that fails from now on may have begun before its cause was removed.
+            // Ignore the first failure from now on: that attempt may have begun before the cause was removed.
             let lasting = pending.lastError.flatMap {
                 !$0.isPassing && pending.failures > before.failures + 1 ? $0 : nil
             }
@@ -86,7 +89,8 @@ extension Session {
         let deadline = HoldfastClock().now + timeToLive
         while let cleanup = cleanups[subject]?.cleanups.first {
             let error = await failure(of: cleanup)
-            // The open renewal stream still works after a password change. Only the end of the session can release the resource then.
+            // After a password change the cleanup cannot log in, but the open renewal stream still works. Only ending
+            // the session can then release the resource.
             if error?.isWrongPassword == true, HoldfastClock().now > deadline {
                 end(
                     HoldfastError(
@@ -121,7 +125,7 @@ extension Session {
     /// The time limit of each request of a cleanup.
     var cleanupTime: Duration { max(min(remaining, client.configuration.requestTimeout), .milliseconds(100)) }
 
-    /// A removal. It goes on when the task is cancelled, and carries no fencing tokens.
+    /// Sends the write of a cleanup. It continues when the task is cancelled, and carries no fencing tokens.
     @discardableResult
     func writeInCleanup<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request, within time: Duration? = nil
@@ -136,17 +140,18 @@ extension Session {
     }
 }
 
-/// A failed write that attaches something to the lease may still be on its way, and must not be applied after its removal.
+/// Settles failed writes. A write that attaches something to the lease may still be in flight, and must not be applied
+/// after its cleanup.
 extension Session {
     enum WriteOutcome {
-        /// It is not applied and never will be, or it was rejected.
+        /// The write was rejected, or is not applied and never will be.
         case notApplied
         case response([UInt8])
-        /// The cluster no longer has its result, or has no request IDs.
+        /// The cluster no longer has the result of the write, or does not support request IDs.
         case unknown
     }
 
-    /// The first cleanup after such a write.
+    /// Determines the outcome of a failed write, and undoes the write if necessary.
     ///
     /// - Parameter undo: runs unless the write is known not to be applied.
     func settle(_ subject: String, after error: HoldfastError, undo: @escaping Cleanup) async {
@@ -157,7 +162,7 @@ extension Session {
         }
     }
 
-    /// Nothing can stop a write without a request ID, as on etcd. So its cleanup runs again and again for two minutes.
+    /// Repeats the cleanup for two minutes, because nothing can stop a delayed write without a request ID, as on etcd.
     func repeatIfUnsettled(_ subject: String, after error: HoldfastError, _ cleanup: @escaping Cleanup) {
         guard error.outcome == .unknown, error.request == nil, clock.isAlive else { return }
         Task(executorPreference: CurrentSimulation.system?.executor) {
@@ -191,7 +196,7 @@ extension Session {
                 response = try await client.write(
                     method, request, within: cleanupTime, grants: FencingContext(), isFinal: true)
             } catch {
-                // A cluster that lacks the call has not applied its first attempt either.
+                // A cluster that lacks the method has not applied the first attempt either.
                 if error.lacksUpdates { return }
                 if error.outcome == .unknown { last.withLock { $0 = error.request } }
                 throw error
@@ -223,7 +228,7 @@ extension Session {
 }
 
 extension HoldfastError {
-    /// Whether it proves that there is nothing to remove. Other errors, such as those of a login, say nothing about that.
+    /// Whether the error proves that there is nothing to remove. Other errors, such as those of a login, do not.
     fileprivate var endsCleanup: Bool {
         [.staleToken, .notFound, .expired, .notOwner, .taken, .exists, .policyRejected, .unsupported, .notRunning]
             .contains(code)

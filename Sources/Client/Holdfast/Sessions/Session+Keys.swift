@@ -2,10 +2,11 @@ internal import Bytes
 internal import EtcdAPI
 internal import Protobuf
 
-/// Keys that stand for a session: its candidate in an election, or its place at a barrier. Each call of a session uses the same key,
-/// and the create revision tells them apart.
+/// Keys that represent a session: its candidate in an election, or its place at a barrier. Each call of a session uses
+/// the same key, and the create revision distinguishes the calls.
 extension Session {
-    /// Creates the key, and returns its create revision. After an error no key stays; otherwise call `giveUp` or `forget`.
+    /// Creates the key, and returns its create revision. After an error no key remains. After success the caller must
+    /// call `giveUp` or `forget`.
     func attach(_ key: Key, _ value: Value) async throws(HoldfastError) -> Revision {
         let subject = subject(key)
         try names.take(subject)
@@ -28,7 +29,7 @@ extension Session {
             let outcome = try await client.transaction {
                 $0.when(.missing(key))
                 $0.then { $0.put(key, value, lease: lease) }
-                // It must change nothing, because it may arrive during a later call.
+                // This branch must change nothing, because the request may be delayed and arrive during a later call.
                 $0.otherwise { $0.get(.key(key)) }
             }
             switch outcome {
@@ -48,7 +49,7 @@ extension Session {
         forget(key)
     }
 
-    /// For a key that its call has deleted.
+    /// Releases the key's name for later calls. Use it when the caller has deleted the key itself.
     func forget(_ key: Key) { names.release(subject(key)) }
 
     func deletion(of key: Key, created: Revision) -> TxnRequest {
@@ -60,7 +61,8 @@ extension Session {
 
     private func subject(_ key: Key) -> String { "key \(client.absolute(key))" }
 
-    /// Deletes the key that exists now, if `isAbandoned` then says so. It goes on when the task is cancelled.
+    /// Reads the key, and deletes it if `isAbandoned` returns true after the read. It continues when the task is
+    /// cancelled.
     private func delete(_ key: Key, if isAbandoned: () -> Bool) async throws(HoldfastError) {
         guard let found = try await readInCleanup(key), isAbandoned() else { return }
         try await writeInCleanup(.kvTxn, deletion(of: key, created: found.created))

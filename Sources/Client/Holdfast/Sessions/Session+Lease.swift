@@ -8,7 +8,8 @@ internal import LinuxSystem
 internal import Protobuf
 internal import Synchronization
 
-/// A lease that this client renews. Each time for which it is certain to exist is a ``Session``, with a clock of its own.
+/// A lease that this client renews. Each period in which the lease is certain to exist is a ``Session``, with a clock
+/// of its own.
 ///
 ///     a grant ─► confirmed ── no renewal in time ──► suspended: the work stops, and the renewals go on
 ///                  │   ▲                                │   │
@@ -19,7 +20,7 @@ final class LeaseState: Sendable {
 
     init(_ first: SessionClock) { state = Mutex((first, nil, 0)) }
 
-    /// That of the latest session.
+    /// The clock of the latest session.
     var clock: SessionClock { state.withLock { $0.clock } }
 
     /// Why the lease is no longer renewed.
@@ -99,13 +100,13 @@ extension Session {
         }
     }
 
-    /// Call it on the client's thread, because the task may wait for a thread for longer than the TTL.
+    /// Call this on the client's thread, because the task may have to wait for a thread for longer than the TTL.
     func beginRenewals(after grant: CallResponse, granted: Duration, on engine: Engine) {
         clock.begin(sentAt: grant.sentAt, timeToLive: min(timeToLive, granted))
         engine.keep(self)
     }
 
-    /// The session of this lease that is valid now, or was last.
+    /// The current session of this lease, or the last one if none is valid.
     var latest: Session {
         var session = self
         session.clock = state.clock
@@ -114,7 +115,7 @@ extension Session {
 
     /// Waits until a session of this lease has more than half of its TTL ahead.
     ///
-    /// - Parameter waitsThroughOutages: otherwise it waits for the request timeout.
+    /// - Parameter waitsThroughOutages: if false, it waits at most for the request timeout.
     func confirmed(waitsThroughOutages: Bool) async throws(HoldfastError) -> Session {
         var start: (time: HoldfastClock.Instant, renewals: Int)?
         while true {
@@ -126,7 +127,8 @@ extension Session {
             if let end = state.end { throw end }
             let (time, renewals) = start ?? (.now, state.renewals)
             start = (time, renewals)
-            // The TTL counts from when a request was sent, so the renewal that has waited for the end of an outage does not suffice.
+            // The TTL counts from when a renewal was sent, so one that has waited through an outage leaves too little
+            // time.
             guard
                 .now < time + client.configuration.requestTimeout
                     || (waitsThroughOutages && state.renewals < renewals + 5)
@@ -145,7 +147,8 @@ extension Session {
         client.runtime.giveBack(lease)
     }
 
-    /// The same after a time. The client's thread does it, because the work may block all others.
+    /// Ends the session after this time. The timer runs on the client's thread, because the work may block all other
+    /// threads.
     func end(after time: Duration, of resource: String) {
         #if Mutations
             if hasMutation(.maxHoldNeverEnds) { return }
@@ -159,10 +162,10 @@ extension Session {
     /// Whether the cluster has responded lately: the lease is not suspended.
     var responds: Bool { state.clock.isAlive || state.end != nil }
 
-    /// Ends the lease, so that other clients do not have to wait until it expires. Call it only after the work has ended:
-    /// for a lease that an operator has broken, this is the confirmation.
+    /// Ends the lease, so that other clients do not have to wait until it expires. Call it only after the work has
+    /// ended: if an operator has broken the lease, this call confirms that the holder has stopped.
     ///
-    /// - Parameter release: ends the lease in the same log entry.
+    /// - Parameter release: a release that also ends the lease, in the same log entry.
     func close(with release: PlaceRequest? = nil, responds: Bool? = nil) async {
         let (responds, time) = (responds ?? self.responds, min(timeToLive, .seconds(5)))
         var unreleased = cleanups.subjects
@@ -187,7 +190,7 @@ extension Session {
             }
             try await revoke(within: time)
         } catch {
-            // Otherwise the lease expires by itself.
+            // After other errors the lease expires by itself.
             if error.isPassing { client.runtime.revokeLater(lease) }
             for subject in unreleased where error.code != .notFound {
                 client.configuration.log(

@@ -16,7 +16,7 @@ public struct Session: Sendable {
     public let lease: LeaseID
     /// The requested TTL. The cluster keeps the lease at least this long after a renewal.
     public let timeToLive: Duration
-    /// How long the next holder waits if this session is lost while it holds a lock or leads.
+    /// How long the next holder waits if this session is lost while it holds a lock or a leadership.
     public let lockDelay: Duration
     package internal(set) var client: HoldfastClient
     var clock: SessionClock
@@ -46,10 +46,10 @@ public struct Session: Sendable {
 
     package static let lockDelayMax = Duration.seconds(600)
 
-    /// The cause of trouble, if the cluster responds but rejects the renewals.
+    /// The explanation for an error message, if the cluster responds but rejects the renewals.
     package var rejectionText: String? { clock.rejection.map { "the cluster does not renew the lease: \($0)" } }
 
-    /// The cause of trouble for code that should have run this much earlier; nil if that is usual.
+    /// The explanation for an error message, if code runs this much later than it should have. Nil for a normal delay.
     package func pauseText(lateBy time: Duration) -> String? {
         guard time > max(timeToLive / 20, .milliseconds(200)) else { return nil }
         let tenths = time.wholeMilliseconds / 100

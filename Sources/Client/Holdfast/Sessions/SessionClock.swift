@@ -5,7 +5,8 @@ internal import Synchronization
 ///
 /// It uses a clock that continues while the machine is suspended. Only a response from the cluster extends the time.
 ///
-/// A session that was seen as lost stays lost, because code has given up its releases then. Its lease may get a new one: see ``LeaseState``.
+/// A session that was seen as lost stays lost, because the code that saw the loss has abandoned its releases. Its lease
+/// may get a new session: see ``LeaseState``.
 final class SessionClock: Sendable {
     private struct Loss {
         var reason: HoldfastError?
@@ -24,7 +25,7 @@ final class SessionClock: Sendable {
 
     var isAlive: Bool { remaining > .zero }
 
-    /// Throws unless the session is valid. After a pause of the process, that is known before the loss is reported.
+    /// Throws unless the session is valid. After a pause of the process, this detects the loss before it is reported.
     func check() throws(HoldfastError) {
         guard !isAlive else { return }
         throw loss.withLock { $0.reason }

@@ -13,7 +13,7 @@ package final class SessionTime: Sendable {
 
     var now: UInt64 { Clocks.boottime() + added.load(ordering: .acquiring) }
 
-    /// Advances the clock at once. When this returns, all sessions whose time is over have become invalid.
+    /// Advances the clock at once. When this returns, all sessions whose deadline has passed have become invalid.
     package func advance(by duration: Duration) {
         added.wrappingAdd(duration.nanoseconds, ordering: .acquiringAndReleasing)
         for listener in listeners.withLock({ Array($0.values) }) { listener() }

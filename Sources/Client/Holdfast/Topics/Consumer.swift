@@ -5,7 +5,8 @@
 internal import EtcdAPI
 internal import Synchronization
 
-/// The messages of a consumer, or of one partition of a group, while this process has its turn. For one task at a time.
+/// The messages of a consumer, or of one partition of a group, while this process is the one that may process them (its
+/// *turn*). Use it from one task at a time.
 ///
 /// ```swift
 /// while let messages = try await consumer.next(atMost: 100) {
@@ -13,10 +14,11 @@ internal import Synchronization
 /// }
 /// ```
 ///
-/// Only ``commit(_:)`` moves the position past a message. The next turn begins with the first message that was not committed.
+/// Only ``commit(_:)`` moves the position past a message. The next turn begins with the first message that was not
+/// committed.
 public final class Consumer: Sendable {
     private struct State {
-        /// From the first own message that is not committed to the end of what was read.
+        /// The offsets from this consumer's first uncommitted message to the end of what was read.
         var uncommitted: Range<Int64>?
         var hasPosition: Bool
         /// A commit with a transaction has begun, and has not succeeded.
@@ -47,7 +49,8 @@ public final class Consumer: Sendable {
     /// - Returns: nil when the work has to stop. It can still commit until its grace has passed.
     public func next(atMost count: Int = 100) async throws -> [Message]? {
         guard count > 0 else { throw HoldfastError(.invalidArgument, .notApplied, "a batch has at least one message") }
-        // A later commit covers all that was returned, and so would pass these messages without their result.
+        // Fail after a failed commit: a later commit covers all returned messages, and would skip these without their
+        // writes.
         if let batch = state.withLock({ $0.owesResult ? $0.uncommitted : nil }) {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
@@ -95,13 +98,15 @@ public final class Consumer: Sendable {
         state.withLock { ($0.uncommitted, $0.owesResult) = (nil, false) }
     }
 
-    /// Commits them in one step with the writes of a transaction, which so take effect exactly once for each message.
+    /// Commits the returned messages in one step with the writes of a transaction, so that the writes take effect
+    /// exactly once for each message.
     ///
-    /// `body` is that of ``HoldfastClient/transaction(attempts:isolation:_:)``: it runs again after a conflict. It cannot publish, and
-    /// `--max-txn-ops` limits its reads too. Without messages to commit it does not run. This needs feature level 7.
+    /// `body` works as in ``HoldfastClient/transaction(attempts:isolation:_:)``: it runs again after a conflict. It
+    /// cannot publish, and `--max-txn-ops` limits its reads too. Without messages to commit it does not run. This needs
+    /// feature level 7.
     ///
-    /// - Throws: errors after which the work should end. After a loss or an outage it then begins again, at the stored position.
-    ///   ``next(atMost:)`` fails until a commit has succeeded.
+    /// - Throws: errors after which the work should end. After a loss or an outage the work then begins again, at the
+    ///   stored position. ``next(atMost:)`` fails until a commit has succeeded.
     public func commit(
         isolation: isolated (any Actor)? = #isolation, _ body: (TransactionScope) async throws -> Void
     ) async throws {
@@ -118,11 +123,14 @@ public final class Consumer: Sendable {
 }
 
 extension Topic {
-    /// Runs `work` whenever this process is the active one of a consumer, until the task is cancelled, or `work` returns or throws.
+    /// Runs `work` whenever this process is the active process of a consumer, until the task is cancelled, or `work`
+    /// returns or throws.
     ///
-    /// Of several processes one is active, as with ``consume(as:timeToLive:isolation:_:)``. After a loss, an outage or a reset `work` runs again.
+    /// Of several processes one is active, as with ``consume(as:timeToLive:isolation:_:)``. After a loss, an outage or
+    /// a reset `work` runs again.
     ///
-    /// - Parameter grace: after a cancellation ``Consumer/next(atMost:)`` returns nil, and `work` has this long to commit before it is cancelled.
+    /// - Parameter grace: after a cancellation ``Consumer/next(atMost:)`` returns nil, and `work` has this long to
+    ///   commit before it is cancelled.
     public func withConsumer(
         _ name: String, timeToLive: Duration = .seconds(10), grace: Duration = .seconds(10),
         _ work: @escaping @Sendable (Consumer) async throws -> Void
@@ -133,18 +141,21 @@ extension Topic {
         try Task.checkCancellation()
     }
 
-    /// Joins a consumer group, and runs `work` for each partition that this member gets, until the task is cancelled or `work` throws.
+    /// Joins a consumer group, and runs `work` for each partition that this worker gets, until the task is cancelled or
+    /// `work` throws.
     ///
-    /// The group is a ``PartitionGroup``, so ``PartitionTable/owner(of:)-(Key)`` finds the member that has the messages of a key.
-    /// After a loss, an outage or a reset `work` runs again. If it returns early, its partition waits until it moves. This needs feature level 7.
+    /// The group is a ``PartitionGroup``, so ``PartitionTable/owner(of:)-(Key)`` finds the worker that has the messages
+    /// of a key. After a loss, an outage or a reset `work` runs again. If it returns early, its partition waits until
+    /// it moves. This needs feature level 7.
     ///
     /// - Parameters:
-    ///   - member: its name must be unique in the group, and its metadata can have an address. While another member has the name, the call waits.
+    ///   - member: describes this worker. Its name must be unique in the group, and its metadata can have an address.
+    ///     While another worker has the name, the call waits.
     ///   - partitions: up to 1,024. It cannot be changed later.
-    ///   - grace: when a partition has to move, or after a cancellation, ``Consumer/next(atMost:)`` returns nil.
-    ///     `work` then has this long to commit before it is cancelled.
+    ///   - grace: when a partition has to move, or after a cancellation, ``Consumer/next(atMost:)`` returns nil. `work`
+    ///     then has this long to commit before it is cancelled.
     ///   - key: messages with the same key are in the same partition. Without it, they are divided by their offsets.
-    ///     All members must have the same function, in every language, or messages are skipped.
+    ///     All workers must have the same function, in every language, or messages are skipped.
     public func consumeGroup(
         _ group: String, as member: PartitionMember, partitions: Int = 8, timeToLive: Duration = .seconds(10),
         grace: Duration = .seconds(10), key: (@Sendable (Message) -> Key)? = nil,

@@ -11,13 +11,14 @@ package struct ConsumerShare: Sendable {
     package let consumer: String
     package let session: Session
     package let token: FencingToken
-    /// Covers all that the consumer has delivered in this process. A cluster that is set back has an earlier position, so only this shows the loss.
+    /// A cursor for everything that the consumer has delivered in this process. A cluster that is set back has an
+    /// earlier position, so only this cursor reveals the loss.
     let delivered: ReaderCursor
     /// Nil without a group.
     package var partition: Partition?
-    /// An erased message belongs to no share.
+    /// Whether a message belongs to this share. An erased message belongs to none.
     var isOwn: @Sendable (Message) -> Bool = { !$0.isErased }
-    /// The same for the offset of a deleted message, whose key is not known.
+    /// Whether a deleted message, whose key is not known, may have belonged to this share.
     var mayBeOwn: @Sendable (Int64) -> Bool = { _ in true }
     var backlog = OffsetCommitter.Backlog()
 
@@ -27,7 +28,8 @@ package struct ConsumerShare: Sendable {
             do {
                 return try await body(self)
             } catch let error as HoldfastError where error.code == .staleToken {
-                // If the partition is still this one's after the read, the token is not that of a later owner.
+                // Read the stored token, and then check that this worker still owns the partition. If it does, the
+                // token comes from a reset and not from a later owner.
                 guard let stored = newerToken(among: try await topic.description().consumers) else { throw error }
                 _ = try await topic.client.transaction { (_: inout Transaction) in }
                 // A concurrent reset may carry the stored token too.
@@ -41,7 +43,8 @@ package struct ConsumerShare: Sendable {
         return positions.first { $0.consumer.utf8.elementsEqual(consumer.utf8) && $0.token > own }?.token
     }
 
-    /// Returns once `topic reset` has replaced this process's token, which only its next commit would show. Nil if the task is cancelled.
+    /// Returns an error once `topic reset` has replaced this process's token, which otherwise only its next commit
+    /// would reveal. Nil if the task is cancelled.
     func reset() async -> HoldfastError? {
         var pause = Duration.seconds(2)
         while (try? await topic.client.pause(for: pause)) != nil {
@@ -49,7 +52,7 @@ package struct ConsumerShare: Sendable {
             if newerToken(among: positions) != nil {
                 return HoldfastError(.staleToken, .notApplied, "consumer \(consumer) was reset")
             }
-            // Each partition of a group reads the positions of all.
+            // Poll less often in a large group, because each partition reads the positions of all partitions.
             pause = .seconds(2) + .milliseconds(50) * positions.count
         }
         return nil

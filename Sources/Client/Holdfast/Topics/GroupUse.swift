@@ -1,9 +1,11 @@
 internal import ClientCore
 internal import HoldfastAPI
 
-/// What the members of a consumer group do with its partitions. Members with different uses would each miss the messages of the others.
+/// How the workers of a consumer group use its partitions: the topic, and how messages are divided. Workers with
+/// different uses would each miss the messages of the others.
 ///
-/// From feature level 7 on the cluster records that. Below, it is the note of a new group. Each member has it as its metadata too, because an operator may create the group or change its note.
+/// From feature level 7 on, the cluster records the use. Below that level it is stored as the note of a new group. Each
+/// worker also has it as its metadata, because an operator may create the group or change its note.
 struct GroupUse {
     static let memberPrefix = "consumer-"
     static let partitionsMax = 1_024
@@ -20,7 +22,7 @@ struct GroupUse {
             : "\(Self.phrase)\(topic), with positions N\(division)"
     }
 
-    /// The uses that the group and its consumers state.
+    /// The uses that are recorded for the group and for its workers.
     private static func texts(in table: PartitionTable) -> [String] {
         ([(try? table.settings.note) ?? ""] + table.members.map(\.metadata.description)).filter {
             $0.hasPrefix(phrase) || $0.hasPrefix("Swift " + phrase)

@@ -3,7 +3,7 @@ extension OffsetCommitter {
     package func commitNext(of messages: Messages, atMost count: Int) async throws -> [Message] {
         let batch = try await messages.reader.nextBatch(atMost: count)
         try Task.checkCancellation()
-        // A commit that is cancelled on its way would lose the batch.
+        // Finish the commit despite a cancellation. A commit that is cancelled in flight could lose the batch.
         let error: (any Error)? = try await HoldfastClient.finishingRequests { () throws(HoldfastError) in
             do { try await commit(batch[batch.count - 1].offset + 1) } catch { return error }
             return nil

@@ -9,7 +9,7 @@ internal import Synchronization
 
 /// Commits the offset of a consumer in the background.
 package final class OffsetCommitter: Sendable {
-    /// How much of other partitions a consumer may pass without a commit.
+    /// How many messages of other partitions a consumer may skip without a commit.
     package struct Backlog: Sendable {
         fileprivate var messages = 1
         fileprivate var bytes = Int.max
@@ -17,8 +17,9 @@ package final class OffsetCommitter: Sendable {
 
         package init() {}
 
-        /// The whole group then makes one such commit for each message, or each second. A position must not fall behind what the topic keeps:
-        /// the next owner could not tell whether the deleted messages were its own.
+        /// With these limits the whole group makes about one such commit for each message, or each second. They also
+        /// keep a position within the topic's retention. Otherwise the next owner could not tell whether the deleted
+        /// messages were its own.
         init(partitions: Int, _ retention: Topic.Retention) {
             messages = min(partitions, (retention.messages ?? .max) / 4)
             bytes = (retention.bytes ?? .max) / 4
@@ -44,7 +45,7 @@ package final class OffsetCommitter: Sendable {
     /// Has an element when a backlog has begun.
     private let skipping = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     private let backlog: Backlog
-    /// That of an earlier process whose position this one continues.
+    /// The token of an earlier process whose position this one continues.
     private let token: Int64
 
     init(_ topic: Topic, _ consumer: String, _ backlog: Backlog, token: Int64) {
@@ -113,7 +114,7 @@ package final class OffsetCommitter: Sendable {
     /// Makes a commit fail if the cluster has lost messages that this subscription has delivered.
     package func follow(_ messages: Messages) { state.withLock { $0.reader = messages.reader } }
 
-    /// Gives a new consumer a position at the end, even if its first message fails.
+    /// Records the start of the first message, so that a new consumer gets a position even if that message fails.
     package func began(_ message: Message) { state.withLock { $0.processed = message.offset } }
 
     package func processed(_ message: Message) {
@@ -121,7 +122,7 @@ package final class OffsetCommitter: Sendable {
         due.continuation.yield()
     }
 
-    /// For a message of another partition.
+    /// Records a message that belongs to another partition.
     func skipped(_ message: Message) {
         let skipped = state.withLock { state in
             let old = state.skipped ?? (0, 0, .now)
@@ -133,7 +134,7 @@ package final class OffsetCommitter: Sendable {
         if skipped.messages == 1 { skipping.continuation.yield() }
     }
 
-    /// Makes a commit due whenever a backlog has its age, until the task is cancelled.
+    /// Makes a commit due whenever a backlog reaches its maximum age, until the task is cancelled.
     private func endOldBacklogs() async throws {
         for await _ in skipping.stream {
             #if Mutations

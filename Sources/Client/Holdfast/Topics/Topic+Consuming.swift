@@ -9,10 +9,12 @@ internal import LinuxSystem
 internal import Synchronization
 
 extension Topic {
-    /// Processes messages in order and commits them, until the task is cancelled or `process` throws. It waits through outages.
+    /// Processes messages in order and commits them, until the task is cancelled or `process` throws. It waits through
+    /// outages.
     ///
-    /// Of several processes with the same consumer one is active, and the others wait to take over. Each message is processed at least once:
-    /// after a failure, those since the last commit come again. A new consumer starts with the oldest message.
+    /// Of several processes with the same consumer one is active, and the others wait to take over. Each message is
+    /// processed at least once: after a failure, those since the last commit are delivered again. A new consumer starts
+    /// with the oldest message.
     public func consume(
         as consumer: String, timeToLive: Duration = .seconds(10), isolation: isolated (any Actor)? = #isolation,
         _ process: @escaping (Message) async throws -> Void
@@ -20,7 +22,7 @@ extension Topic {
         try await withShare(of: consumer, timeToLive: timeToLive) { try await $0.processMessages(process) }
     }
 
-    /// Runs `body` each time that this process becomes the active one of the consumer.
+    /// Runs `body` each time that this process becomes the active process of the consumer.
     package func withShare(
         of consumer: String, timeToLive: Duration, isolation: isolated (any Actor)? = #isolation,
         _ body: @escaping (ConsumerShare) async throws -> Void
@@ -37,7 +39,8 @@ extension Topic {
         }
     }
 
-    /// Ends a consumer before it waits for its turn, if it would deliver other messages with offsets that it has delivered before.
+    /// Fails if the cluster's history does not continue what was delivered. The consumer would otherwise deliver other
+    /// messages under offsets that it has delivered before. Call this before waiting for the turn.
     private func checkCluster(continues delivered: ReaderCursor) async throws(HoldfastError) {
         if !delivered.text.isEmpty { _ = try await reading(delivered.copy()).description() }
     }
@@ -49,16 +52,19 @@ extension Topic {
         return "holdfast/consumers/\(name)/\(escaped)"
     }
 
-    /// Shares the messages among the processes of a consumer group, until the task is cancelled or `process` throws.
+    /// Divides the messages among the workers of a consumer group, until the task is cancelled or `process` throws.
     ///
-    /// Messages are divided into partitions, which move when processes join or fail. Those of one partition are processed in order, at least once.
-    /// Each partition is a consumer whose name begins with `GROUP/NUMBER`, and reads the whole topic: more partitions share the processing, not the reading.
-    /// It commits its own messages at once. Its position passes those of the others after as many messages, or seconds, as there are partitions,
-    /// and sooner if the topic keeps less than four times that.
+    /// Messages are divided into partitions, which move when workers join or fail. Those of one partition are processed
+    /// in order, at least once. Each partition is a consumer whose name begins with `GROUP/NUMBER`, and reads the whole
+    /// topic: more partitions share the processing, not the reading.
+    ///
+    ///
+    /// A partition commits its own messages at once. With N partitions, it commits past the messages of other
+    /// partitions after N messages or N seconds, and sooner if the topic keeps less than four times that.
     ///
     /// - Parameters:
     ///   - group: also the name of its ``PartitionGroup``, which is created if necessary. Use it for this topic only.
-    ///   - partitions: how many processes can work at the same time, up to 1,024. It cannot be changed later.
+    ///   - partitions: how many workers can work at the same time, up to 1,024. It cannot be changed later.
     ///   - key: messages with the same key are in the same partition. Without it, they are divided by their offsets.
     ///     Another function needs another group, or messages are skipped. Adding or removing the key is rejected.
     public func consume(
@@ -74,9 +80,9 @@ extension Topic {
     /// Runs `body` for each partition of the group that this process gets.
     ///
     /// - Parameters:
-    ///   - member: with nil it is named after its lease, and can also join below feature level 7.
-    ///   - keyName: says how `key` works. A member with another one would skip messages, and is rejected.
-    ///   - division: the same below feature level 7, where it ends the names of the positions.
+    ///   - member: with nil the worker is named after its lease, and can also join below feature level 7.
+    ///   - keyName: identifies the function `key`. A worker with another function would skip messages, and is rejected.
+    ///   - division: identifies the function below feature level 7, where it is the suffix of the positions' names.
     package func withShares(
         inGroup group: String, as member: PartitionMember? = nil, partitions: Int, timeToLive: Duration,
         key: (@Sendable (Message) -> Value)?, keyName: String = "function", division: String = "",
@@ -142,19 +148,23 @@ extension Topic {
         try await client.partitions(of: group).require(partitions: partitions, for: use)
     }
 
-    /// Without a stored position a consumer has no lag, and skips messages that are deleted meanwhile.
+    /// Stores an initial position. Without one a consumer has no lag, and would skip messages that are deleted
+    /// meanwhile.
     ///
     /// - Parameters:
     ///   - storesToken: whether an existing position gets the fencing token of this task.
-    ///   - mayBeOwn: whether an offset may be of this consumer's partition. The position then passes deleted messages of the others.
-    /// - Returns: whether it has one now. In a topic with messages the subscription has to choose the oldest, which each publish may delete.
+    ///   - mayBeOwn: whether an offset may be of this consumer's partition. The position skips deleted messages of the
+    ///     other partitions.
+    /// - Returns: whether the consumer has a position now. In a topic with messages the subscription has to choose the
+    ///   oldest one, because each publish may delete it.
     @discardableResult
     package func storePosition(
         of consumer: String, storesToken: Bool = false, mayBeOwn: (Int64) -> Bool = { _ in true }
     ) async throws(HoldfastError) -> Bool {
         let status = try await status()
         if let position = status.position(of: consumer) {
-            // Only the member knows whether the first own offset was deleted, or is in the gap of a restore.
+            // Only the cluster member knows whether this partition's first offset was deleted, or lies in the gap that
+            // a restore has left.
             var own = position
             while own > 0, own < status.firstOffset, !mayBeOwn(own) { own += 1 }
             invariant(own == position || own <= status.firstOffset, "a position passes only deleted messages")
@@ -167,7 +177,8 @@ extension Topic {
         return status.messages == 0
     }
 
-    /// A group that fails halfway would leave positions that keep other consumers out.
+    /// Checks that the topic has room for the positions of all partitions. A group that failed halfway would leave
+    /// positions that keep other consumers out.
     private static func checkRoom(for partitions: Int, of group: String, _ suffix: String, in status: TopicStatus)
         throws(HoldfastError)
     {
@@ -205,8 +216,8 @@ extension Topic {
         return rest.isEmpty || rest.hasPrefix("-of-") ? String(rest) : nil
     }
 
-    /// Commits the messages that `body` reports while it continues. One commit runs at a time, and covers all messages until then.
-    /// A commit is repeated after errors that pass. Any other error cancels `body`, and is thrown.
+    /// Commits the messages that `body` reports while it continues. One commit runs at a time, and covers all messages
+    /// until then. A commit is retried after temporary errors. Any other error cancels `body`, and is thrown.
     ///
     /// Not inlined, because the optimiser of Swift 6.3.1 then crashes on its caller.
     @inline(never)
@@ -231,7 +242,7 @@ extension Topic {
 }
 
 extension HoldfastError {
-    /// With the code that the same rejection has below feature level 7.
+    /// Converts the rejection of a joining worker to the error code that it has below feature level 7.
     fileprivate var ofJoiningConsumer: HoldfastError {
         guard code == .exists || code == .policyRejected else { return self }
         let reason = String(codeAndMessage.dropFirst("\(code): ".count))
@@ -247,7 +258,7 @@ extension PartitionGroup {
                 .invalidArgument, .notApplied, "a consumer group has at most 1,024 partitions, not \(partitions)")
         }
         var wanted = PartitionSettings(partitions: partitions)
-        // Members that start together find no positions yet.
+        // Record the use in the note, because workers that start together find no positions yet.
         wanted.note = use.text
         guard try await !createIfMissing(wanted) else { return }
         let table = try await table()

@@ -16,7 +16,7 @@ extension Topic {
         )]
     {
         let topic = try await description()
-        // Beside a consumer `a`, one called `a/1` is another consumer, or belongs to a group.
+        // If a consumer `a` exists, `a/1` is not one of its partitions, but another consumer or part of a group.
         let isSingle = topic.consumers.contains { $0.consumer.utf8.elementsEqual(consumer.utf8) }
         var found = topic.consumers.filter {
             $0.consumer.utf8.elementsEqual(consumer.utf8)
@@ -65,7 +65,8 @@ extension Topic {
             guard offset != position.offset || forgets else { continue }
             var commit = CommitRequest()
             (commit.topic, commit.consumer, commit.offset) = (name, position.consumer, offset)
-            // The stored token keeps earlier holders rejected. The next one also makes a process that runs start again, at the new position.
+            // Keeping the stored token keeps earlier holders rejected. Raising it by one also makes a running process
+            // restart at the new position.
             let evicts = try await isRunningIfVisible(position) != false && !forgets
             (commit.change, commit.token) = (
                 forgets ? .forget : start == nil ? .advance : .reset, position.token + (evicts ? 1 : 0)
@@ -85,7 +86,7 @@ extension Topic {
         return changes
     }
 
-    /// Those of the partitions that have not run yet, and would start with the oldest message.
+    /// The positions of the partitions that have not run yet, and would start with the oldest message.
     private func missingPositions(of group: String, beside known: [ConsumerPosition]) async throws(HoldfastError)
         -> [ConsumerPosition]
     {
@@ -111,7 +112,8 @@ extension Topic {
         }
     }
 
-    /// Another process may have taken over since the read, and stored its token.
+    /// Writes a position, and retries with a higher token: another process may have taken over since the read, and
+    /// stored its own.
     private func overwrite(_ request: CommitRequest, evicts: Bool) async throws(HoldfastError) {
         var (request, retries, isStored) = (request, 8, false)
         while true {

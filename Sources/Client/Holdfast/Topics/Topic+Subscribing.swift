@@ -61,9 +61,10 @@ extension HoldfastClient {
         }
     }
 
-    /// A stream that resumes must know its offset. If the next member resolved the start again, it could skip messages.
+    /// Reads the topic's status, to resolve the start to an offset. A stream that resumes must know its offset: if the
+    /// next member resolved the start again, it could skip messages.
     ///
-    /// Nil if the topic cannot be described. The subscription then has the error, if there is one for it.
+    /// Nil if the topic cannot be described. The subscription then reports the error, if it gets one too.
     private func statusToResolve(_ start: Topic.Start, of name: String) async throws(HoldfastError) -> TopicStatus? {
         if case .offset(let offset) = start, offset > 0 { return nil }
         return try await unlessRejected { () throws(HoldfastError) in try await topic(name).status() }
@@ -87,7 +88,8 @@ extension TopicPosition {
     }
 }
 
-/// Messages as they are published. For one reader, whose next loop continues where the last one ended. The sequence ends only with an error.
+/// Messages as they are published. Use it from one task at a time. A new loop continues where the last one ended. The
+/// sequence ends only with an error.
 public struct Messages: AsyncSequence, Sendable {
     public typealias Element = Message
     public typealias Failure = HoldfastError

@@ -17,7 +17,7 @@ public struct Topic: Sendable {
     /// A size of messages that fits into a request, beside a transaction.
     package static let batchBytesMax = 500_000
 
-    /// Those in whose scope the task runs, the innermost last.
+    /// The subscriptions in whose scope the task runs, the innermost last.
     @TaskLocal static var subscriptions: [(topic: String, stream: ResumingStream<SubscriptionProgress>)] = []
 
     /// How much a topic keeps. Messages beyond any of these limits are deleted, the oldest ones first; the newest message always stays.
@@ -50,7 +50,7 @@ public struct Topic: Sendable {
         _ = try await update(retention)
     }
 
-    /// The same. Returns all limits that the topic has then.
+    /// Changes the limits that are given, and returns all limits that the topic has then.
     package func update(_ limits: Retention) async throws(HoldfastError) -> Retention {
         var (request, values) = (UpdateTopicRequest(), try configuring(limits))
         (request.topic, request.messages) = (name, values.messages)
@@ -72,11 +72,12 @@ public struct Topic: Sendable {
             age: values.milliseconds == 0 ? nil : .milliseconds(Int64(clamping: values.milliseconds)))
     }
 
-    /// Below feature level 7 the client merges, and writes if no other has meanwhile.
+    /// Below feature level 7 the client merges the limits itself, and writes them unless another client has changed
+    /// them meanwhile.
     private func replaceRetention(merging limits: Retention) async throws(HoldfastError) -> ConfigureTopicRequest {
         while true {
             let record = try await client.withoutPrefix.get(recordKey).content
-            // The registry journal has limits without a record.
+            // The registry journal has limits even without a stored record.
             let old = record == nil && name != "$audit" ? Retention() : try await status().retention
             var request = try configuring(
                 Retention(
@@ -146,8 +147,8 @@ public struct Topic: Sendable {
     /// - Parameters:
     ///   - token: for a task that has none, or a lower one.
     ///   - isFinal: whether the request continues when the task is cancelled.
-    ///   - floor: the commit fails if the position was reset below this. For a reader that no token stops.
-    ///   - cursor: that of the messages before the offset.
+    ///   - floor: the commit fails if the position was reset below this. For a reader without a fencing token.
+    ///   - cursor: the cursor of the messages before the offset.
     func commit(
         _ offset: Int64, of consumer: String, token: Int64, isFinal: Bool, floor: Int64? = nil,
         after cursor: ReaderCursor? = nil
@@ -207,7 +208,8 @@ extension HoldfastClient {
     /// The topic with this name, of 1 to 200 bytes. ``Topic/createIfMissing(keeping:)`` creates it.
     public func topic(_ name: String) -> Topic { Topic(name: name, client: self) }
 
-    /// The field `transaction` of a registry's write that may only create this record. Nil if it exists, which needs neither room nor write permission.
+    /// Returns the field `transaction` for a registry write that may only create this record. Nil if the record exists,
+    /// in which case the caller needs neither room nor write permission.
     func conditionUnlessExists(_ record: Key) async throws(HoldfastError) -> [UInt8]? {
         #if Mutations
             if hasMutation(.createReplacesSettings) { return Transaction().request.encoded() }

@@ -9,10 +9,11 @@ internal import Synchronization
 extension TopicRelay {
     private typealias Apply = (Message, TransactionScope) async throws -> Void
 
-    /// What the consumer in the source shows; nil if that is not known.
+    /// The position that was last reported to the relay's consumer in the source; nil if that is not known.
     private final class Reported: Sendable { let position = Mutex<Value?>(nil) }
 
-    /// A function reads keys for each message, which must not change before the commit.
+    /// The maximum number of messages in one transaction of a relay function. It is low, because the function reads
+    /// keys for each message, and they must not change before the commit.
     private static let appliedMax = 32
 
     /// Applies the messages in order, until the task is cancelled or `apply` throws. It waits through outages of both clusters.
@@ -112,7 +113,7 @@ extension TopicRelay {
                     try await commit(part, &position, stored, at: cursor, apply)
                     rest = rest.dropFirst(part.count)
                 } catch {
-                    // The destination's limits are not known here.
+                    // Retry with fewer messages, because the client does not know the destination's limits.
                     let passes = (error as? HoldfastError).map { $0.isPassing || $0.cause == .outdatedPosition } == true
                     guard part.count > 1, !passes, !Task.isCancelled else { throw Self.naming(part.first, in: error) }
                     size = part.count / 2
@@ -127,7 +128,8 @@ extension TopicRelay {
         }
     }
 
-    /// The relays that copy into the source topic. A function decides itself where its effects go.
+    /// The relays that copy into the source topic. Empty for a relay with a function, which decides itself where its
+    /// effects go.
     private func feeders(of target: String, at cursor: ReaderCursor) async throws(HoldfastError) -> [CopyRoute.Feeder] {
         guard target != RelayPosition.function else { return [] }
         let keys: [KeyValue]

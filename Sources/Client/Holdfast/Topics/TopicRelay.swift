@@ -32,7 +32,7 @@ public struct TopicRelay: Sendable {
 
     /// - Parameter target: the topic in the destination, if it is known.
     package func wait(for offset: Int64, into target: String?) async throws {
-        // In a source that is set back meanwhile, the offset is that of another message.
+        // Read with a cursor: if the source is set back meanwhile, the offset belongs to another message.
         let source = topic.client.reading(ReaderCursor(acceptsRestore: true)).topic(topic.name)
         func lost(_ reason: String) -> HoldfastError { HoldfastError(.offsetGone, .unknown, reason) }
         var (last, idleChecks) = (RelayPosition?.none, 0)
@@ -82,7 +82,7 @@ public struct TopicRelay: Sendable {
     public func reset(to start: Topic.Start? = nil) async throws -> Int64 { try await reset(to: start, into: nil) }
 
     package func reset(to start: Topic.Start?, into target: String?) async throws -> Int64 {
-        // The caller's tokens are of one of the two clusters.
+        // The caller's tokens belong to one of the two clusters, so they are stale only if both reject them.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
         return try await FencingContext.$current.withValue(FencingContext()) {
             try await requireCurrentClusters()
@@ -127,9 +127,9 @@ public struct TopicRelay: Sendable {
         return position
     }
 
-    // MARK: Asking the two clusters
+    // MARK: Reading the state of both clusters
 
-    /// What both clusters say about a position.
+    /// The state of both clusters with respect to a position.
     struct State {
         var cursor: ReaderCursor
         var status: TopicStatus
@@ -155,7 +155,8 @@ public struct TopicRelay: Sendable {
             throw HoldfastError(.unsupported, .notApplied, reason)
         }
         if answer == .continues, let next = position?.next, next < found.status.firstOffset {
-            // Only a subscription tells deleted messages from the gap that a restore leaves. The newest message always stays.
+            // Only a subscription can distinguish deleted messages from the gap that a restore leaves. It does not
+            // block, because the newest message is always kept.
             let source = topic.client.reading(cursor.copy()).topic(topic.name)
             let isGone =
                 found.status.messages == 0
@@ -170,7 +171,7 @@ public struct TopicRelay: Sendable {
             stop: RelayPosition.stop(at: position, answer, into: copies))
     }
 
-    /// Nil if it is no topic, or does not exist.
+    /// Nil if the target is not a topic, or does not exist.
     func describeTarget(_ target: String) async throws(HoldfastError) -> TopicFacts? {
         guard !target.isEmpty, target != RelayPosition.function else { return nil }
         do throws(HoldfastError) {
@@ -210,12 +211,12 @@ public struct TopicRelay: Sendable {
         )
         while true {
             do throws(HoldfastError) { return _ = try await source.write(.topicsCommit, request) } catch {
-                // A full source must still be read.
+                // Only warn, because the relay must keep reading from a source that is full.
                 guard error.kind != .limit else {
                     return destination.configuration.log(
                         .warning, "the source's alerts do not show the lag of relay \(name)", ["reason": error.message])
                 }
-                // Release 0.3.0 has given the consumer a token.
+                // A relay of release 0.3.0 may have stored a token for the consumer.
                 guard error.code == .staleToken, let token = error.current, token > request.token else { throw error }
                 request.token = token
             }

@@ -16,10 +16,11 @@ public struct TopicStatus: Hashable, Sendable {
     public var consumers: [String: Int64]
     private let positions: [[UInt8]: Int64]
 
-    /// Tells names apart by their bytes, as the cluster does and a dictionary of strings does not. 0 stands for the oldest message.
+    /// The position of a consumer; 0 stands for the oldest message. Names are compared by their bytes, as in the
+    /// cluster and unlike in a dictionary of strings.
     package func position(of consumer: String) -> Int64? { positions[Array(consumer.utf8)] }
 
-    /// ``consumers`` in the order of their names, with all those that differ only in their bytes.
+    /// ``consumers`` ordered by name. Names that are equal as strings but differ in their bytes are listed separately.
     package var listedConsumers: [(name: String, offset: Int64)] {
         positions.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
             (String(decoding: $0.key, as: UTF8.self), $0.value == 0 ? firstOffset : $0.value)
@@ -56,7 +57,7 @@ extension Topic {
     public func status() async throws(HoldfastError) -> TopicStatus { TopicStatus(try await description()) }
 
     func description() async throws(HoldfastError) -> TopicDescription {
-        // That request would list all topics.
+        // A request with an empty name would list all topics.
         guard !name.isEmpty else {
             throw HoldfastError(.invalidArgument, .notApplied, "the name of the topic is empty")
         }

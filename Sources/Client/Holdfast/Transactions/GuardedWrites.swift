@@ -19,8 +19,8 @@ extension FencingContext {
 }
 
 extension HoldfastClient {
-    /// The grants as the servers can check them with this write. etcd ignores tokens, so there each one becomes a condition on its key.
-    /// A read checks these now if no transaction can contain the write.
+    /// Converts the grants to a form that the servers can check with this write. etcd ignores tokens, so there each
+    /// token becomes a condition on its key. If no transaction can contain the write, a read checks the conditions now.
     func checkable(_ grants: FencingContext, with message: some ProtobufMessage, of method: AnyMethod, hasID: Bool)
         async throws(HoldfastError) -> FencingContext
     {

@@ -35,7 +35,7 @@ extension Transaction.Response {
 extension HoldfastClient {
     /// Executes a transaction that the closure describes.
     ///
-    /// - Parameter id: a repeated transaction with this ID changes nothing, and has the result of the first one.
+    /// - Parameter id: a retry with this ID changes nothing, and returns the result of the first transaction.
     public func transaction(
         id: RequestID? = nil, _ build: (inout Transaction) -> Void
     ) async throws(HoldfastError) -> Transaction.Outcome {

@@ -60,7 +60,7 @@ public final class TransactionScope: Sendable {
     private struct State {
         /// Set by the first read.
         var revision: Revision?
-        /// That of the revision. Revisions of another history would be compared with the wrong data.
+        /// The cursor of that revision. Without it, the revisions could be compared with those of another history.
         var cursor: ReaderCursor?
         /// The last change of each key that was read; 0 for a missing key.
         var keys: [Key: Revision] = [:]
@@ -170,7 +170,7 @@ public final class TransactionScope: Sendable {
         }
     }
 
-    /// Lets the commit fail.
+    /// Makes the commit fail with this error.
     func reject(_ problem: HoldfastError) { state.withLock { $0.problem = $0.problem ?? problem } }
 
     /// Whether a read has failed because the revision of the transaction is gone.

@@ -16,7 +16,7 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
     package init(_ kind: String, _ name: [UInt8], _ number: Int64) {
         self.number = number
         let text = Self.escaped(name)
-        // With both, the name could look like a list of tokens.
+        // A name with both `=` and `,` could be parsed as a list of tokens, so its commas are escaped.
         resource = "\(kind)/" + (text.contains("=") ? text.replacing(",", with: "%2c") : text)
     }
 
@@ -39,7 +39,7 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
         return words.count > 1 && tokens.count == words.count ? tokens : [self]
     }
 
-    /// Such as `held` and the name of the lock.
+    /// The kind and name of the resource, such as `held` and the name of a lock.
     package var subject: (kind: String, name: String) { (kind, String(decoding: name, as: UTF8.self)) }
 
     var kind: String { String(resource.prefix { $0 != "/" }) }

@@ -1,8 +1,10 @@
 /// Identifies a write, so that the cluster executes it only once.
 ///
-/// The library gives every write one. Choose your own, such as the number of an order, to repeat a write safely after your program has restarted.
+/// The library gives every write one. Choose your own, such as the number of an order, to retry a write safely after
+/// your program has restarted.
 public struct RequestID: Hashable, Sendable, CustomStringConvertible {
-    /// The cluster remembers an ID of the application at least this long after its first use, and at most half as long again.
+    /// The cluster remembers a request ID that the application has chosen for at least this long after its first use,
+    /// and for at most 1.5 times as long.
     public static let lifetime: Duration = .seconds(12 * 3_600)
 
     /// As in the metadata `holdfast-request-id`, but without an expiry.

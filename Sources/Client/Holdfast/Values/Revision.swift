@@ -4,7 +4,7 @@ public struct Revision: Hashable, Comparable, Sendable, CustomStringConvertible 
 
     public init(_ number: Int64) { self.number = number }
 
-    /// The highest revision stays as it is.
+    /// The following revision. At the highest possible number it is the same revision.
     public var next: Revision { Revision(number == .max ? number : number + 1) }
 
     public static func < (a: Self, b: Self) -> Bool { a.number < b.number }

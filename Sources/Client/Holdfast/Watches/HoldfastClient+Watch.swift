@@ -46,7 +46,8 @@ extension HoldfastClient {
         return try await body(WatchEvents(reader: reader))
     }
 
-    /// A member starts a watch at its own revision, which may be from before a write that was acknowledged.
+    /// Reads the revision at which a watch must start. A member would start it at its own revision, which may be older
+    /// than an acknowledged write.
     private func currentRevision(toWatch range: KeyRange) async throws(HoldfastError) -> Int64 {
         #if Mutations
             if hasMutation(.watchStartsAtStaleRevision) { return 0 }

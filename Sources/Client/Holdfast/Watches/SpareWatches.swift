@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// The watches of a client whose readers can poll instead, such as that of a holder on its lock.
+/// The watches of a client whose readers can poll instead, such as a holder's watch on its lock.
 ///
 /// If a quota rejects a watch that the client needs, these are closed to make room for it.
 final class SpareWatches: Sendable {
@@ -30,7 +30,7 @@ final class SpareWatches: Sendable {
 
     func remove(_ number: UInt64) { state.withLock { $0.open[number] = nil } }
 
-    /// Ends all with the error of the quota.
+    /// Ends all spare watches with the quota's error.
     func close(after error: HoldfastError) {
         let open = state.withLock { state in
             state.rejection = (error, HoldfastClock().now)

@@ -1,8 +1,8 @@
 /// The events of a watch from its start on: each once, in the order of the store, from whichever member.
 ///
-/// For one reader. If a member fails, the watch resumes on another one without a gap; while no member is reachable, it waits.
-/// The sequence ends only with an error: ``HoldfastError/Code/compacted`` if events were compacted before they were read,
-/// or ``HoldfastError/Code/cancelled`` if its task is cancelled.
+/// Use it from one task at a time. If a member fails, the watch resumes on another one without a gap; while no member
+/// is reachable, it waits. The sequence ends only with an error: ``HoldfastError/Code/compacted`` if events were
+/// compacted before they were read, or ``HoldfastError/Code/cancelled`` if its task is cancelled.
 public struct WatchEvents: AsyncSequence, Sendable {
     public typealias Element = WatchEventBatch
     public typealias Failure = HoldfastError
@@ -25,7 +25,7 @@ public struct WatchEvents: AsyncSequence, Sendable {
 
     /// Nil when the watch has moved to another connection.
     ///
-    /// - Parameter joining: whether the batch has the further responses that have arrived too.
+    /// - Parameter joining: whether the batch also includes further responses that have already arrived.
     package func nextUnlessResumed(joining: Bool = false) async throws(HoldfastError) -> WatchEventBatch? {
         try await reader.nextUnlessResumed(joining: joining)
     }

@@ -14,7 +14,7 @@ final class WatchReader: Sendable {
         case failed(HoldfastError)
     }
 
-    /// A joined batch gets no further response once it has so many events, or bytes.
+    /// No further response is added to a joined batch once it has this many events or bytes.
     private static let joinedMax = (events: 10_000, bytes: 4 << 20)
 
     let stream: ResumingStream<WatchProgress>
@@ -23,9 +23,9 @@ final class WatchReader: Sendable {
     /// See ``SpareWatches``.
     private let isSpare: Bool
     private let prefix: KeyPrefix?
-    /// How often in a row the watch was rejected because of its token.
+    /// How often in a row the watch was rejected because of its auth token.
     private let staleTokens = Atomic(0)
-    /// What has ended the last joined batch, and comes next.
+    /// The reading that ended the last joined batch. It is returned next.
     private let pending = Mutex<Reading?>(nil)
 
     init(_ client: HoldfastClient, _ course: WatchProgress, fields: [(name: String, value: String)], isSpare: Bool) {
@@ -42,7 +42,7 @@ final class WatchReader: Sendable {
             while try await step() != .begun {}
         } catch {
             guard error.code == .compacted else { throw error }
-            // Readers deal with a gap in their loop, also with one that comes this early.
+            // Defer the error, because readers handle a gap in their loop and not at the start.
             return pending.withLock { $0 = .failed(error) }
         }
         // The reader of a spare watch reads the keys again whenever it resumes.
@@ -85,7 +85,7 @@ final class WatchReader: Sendable {
         return joined
     }
 
-    /// Waits for one response. Nil if that means nothing new.
+    /// Waits for one response. Nil if it contains nothing new.
     private func read() async -> Reading? {
         do throws(HoldfastError) {
             switch try await step() {
@@ -126,7 +126,8 @@ final class WatchReader: Sendable {
     /// The header of the last response.
     var header: ResponseHeader? { stream.course.header }
 
-    /// A server without cursors has created the watch at a lower revision than it has delivered. A linearizable read tells a lag from a loss.
+    /// Call this when a server without cursors has created the watch at a lower revision than was already delivered. A
+    /// linearizable read shows whether the member lags or the cluster has lost data.
     private func checkLag() async throws(HoldfastError) {
         var course = stream.course
         guard case .create(let create)? = course.begin().request else { return }
@@ -157,7 +158,7 @@ final class WatchReader: Sendable {
             )
             error.restartAt = Revision(revision)
             throw error
-        // A watch is rejected with a response, so the engine sees no error.
+        // A watch is rejected in a response and not with a status, so the engine sees no error.
         case .ended(let reason, let isPassing):
             var error = HoldfastError(cancelReason: reason)
             if hasUser, error.errorClass == .logIn, staleTokens.add(1, ordering: .relaxed).newValue <= Login.renewalsMax
@@ -180,7 +181,7 @@ final class WatchReader: Sendable {
 }
 
 extension WatchEventBatch {
-    /// Those of the keys and the new values.
+    /// The size of the keys and the new values.
     fileprivate var bytes: Int {
         events.reduce(0) { sum, event in
             guard case .put(let new, _) = event else { return sum + event.key.bytes.count }
@@ -195,7 +196,7 @@ extension HoldfastClient {
         let status: StatusResponse? = try await unlessRejected { () throws(HoldfastError) in
             try await read(.status, StatusRequest())
         }
-        // Only later releases restrict that call.
+        // If the status is denied, assume a later release, because only those restrict that call.
         guard let version = status?.version.split(separator: ".").map({ Int($0) ?? 0 }) else { return true }
         return !version.lexicographicallyPrecedes(version.starts(with: [3, 4]) ? [3, 4, 31] : [3, 5, 13])
     }
