@@ -41,7 +41,8 @@ struct TestRun {
     let faultNanoseconds: UInt64
     let events: [TraceEvent]
 
-    /// Unchecked: the thread of the run adds the events, and the task reads them after its end.
+    /// Unchecked `Sendable`: the run's thread appends the events, and the task reads them only after that thread has
+    /// ended.
     private final class Recording: @unchecked Sendable { var events: [TraceEvent] = [] }
 
     /// The run has a thread of its own, so that it blocks no other test.

@@ -17,11 +17,12 @@ public struct SimulatedWorld: Sendable {
     /// The simulated time since the run began. The clocks of the machines differ from it, and from each other.
     public var elapsed: Duration { world.isInside ? world.elapsed : .zero }
 
-    /// Starts a copy of your program on a machine of its own. A run has at most 40.
+    /// Starts a copy of your program on a simulated machine of its own. A run has at most 40 processes.
     ///
-    /// Faults kill it, pause it and cut it off. A kill first ends its connections, and then cancels `body`. It is started again afterwards, and
-    /// also when `body` throws a `HoldfastError` of the kind `unavailable` or `lost`. Any other error fails the run.
-    /// It must end when it is cancelled. When it returns, it is not started again.
+    /// Faults kill the process, pause it and cut it off from the cluster. A kill first closes its connections, and then
+    /// cancels `body`, which must end when it is cancelled. The process is restarted after a kill, and when `body`
+    /// throws a `HoldfastError` of the kind `unavailable` or `lost`. Any other error fails the run. If `body` returns,
+    /// the process is not restarted.
     public func process(_ name: String, _ body: @escaping @Sendable (HoldfastClient) async throws -> Void) {
         if world.isInside { world.addClient(name, body) }
     }

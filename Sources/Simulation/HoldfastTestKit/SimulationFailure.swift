@@ -13,7 +13,8 @@ public struct SimulationFailure: Error, Sendable, CustomStringConvertible {
     public let diagram: String?
     /// False if a second run of the seed differed: the test depends on something that the seed does not decide.
     public let isRepeatable: Bool
-    /// Such a failure is not reduced, because each further run may block or lose memory.
+    /// Whether the test's code left the simulation. Such a failure is not shrunk, because each further run may block or
+    /// leak memory.
     private let hasLeftSimulation: Bool
     private var diagramProblem: String?
 
@@ -71,7 +72,7 @@ public struct SimulationFailure: Error, Sendable, CustomStringConvertible {
         diagram = path
     }
 
-    /// With the times of the diagram.
+    /// One line for each fault, with its start and end in the same times as the diagram.
     private static func faults(in events: [TraceEvent]) -> [String] {
         events.filter { $0.kind == .faultBegan }.map { fault in
             let end = events.first { $0.kind == .faultEnded && $0.other == fault.other }
@@ -79,7 +80,8 @@ public struct SimulationFailure: Error, Sendable, CustomStringConvertible {
         }
     }
 
-    /// The shrinker is not async, so it is run again with one more known result until it asks for no new one.
+    /// Shrinks the faults. `Shrinker` is not async, so it is restarted with one more known result each time, until it
+    /// needs no new run.
     private static func fewestFaults(
         for violation: Violation, of whole: RunOptions,
         _ test: @escaping @Sendable (SimulatedWorld) async throws -> Void

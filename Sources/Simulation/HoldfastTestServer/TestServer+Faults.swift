@@ -55,7 +55,7 @@ extension TestServer {
     }
 }
 
-/// Faults that precede a call on a ``Line``. They cannot wait.
+/// Faults for `CallFault.precede`, whose closure cannot wait.
 extension TestServer {
     /// Starts ``expireAllSessions()`` without waiting for it.
     package func beginEndingSessions() { parts.withLock { $0?.member.endLeases {} } }

@@ -2,11 +2,12 @@ internal import ClientCore
 internal import Coordination
 internal import Simulation
 
-/// K5 for each attempt. A retry of our client hides a false *not applied*, which another client would believe.
+/// Checks K5 for each attempt of a write. Our client's retry would hide a false *not applied*, but other clients would
+/// rely on it.
 struct Attempts {
     /// One attempt of a write with a request ID.
     final class Attempt {
-        /// The latest moment when it was sent.
+        /// The cluster's latest moment when the attempt was sent.
         let moment: Int
         var isSaidNotApplied = false
 
@@ -31,7 +32,8 @@ struct Attempts {
         return attempt
     }
 
-    /// Call this at the end, because an attempt could be applied at any later time.
+    /// Returns the first violation. Call this at the end of the run, because an attempt could be applied at any later
+    /// time.
     func finding() -> String? {
         for (write, history) in writes {
             guard let all = attempts[write], all.contains(where: \.isSaidNotApplied),
@@ -41,7 +43,8 @@ struct Attempts {
             if !possible.contains(where: { $0.moment < execution.moment }) {
                 return "request \(write.id) is applied, and each attempt before that has ended as not applied"
             }
-            // An attempt that meets the result of another one was in the log too, and could have been the first.
+            // Attempts that got a stored result were in the log too, and each of them could have been the one that was
+            // executed.
             let repeats = history.moments[execution.moment...].count {
                 $0.outcome?.replay != Outcome.Replay.none && $0.conditions.operation?.description == write.id
             }

@@ -6,20 +6,20 @@ internal import Simulation
 
 /// What the attempts of one call have done.
 struct CallAttempts {
-    /// Those with a request ID that the cluster has issued.
+    /// The attempts whose request ID is numbered with a client ID from the cluster.
     fileprivate(set) var withID: [(id: String, attempt: Attempts.Attempt)] = []
     /// The request ID of the attempt that is under way.
     fileprivate var currentID: String?
-    /// The request IDs of those that a member has executed, also if the client has not got the response.
+    /// The request IDs of the attempts that a member has executed, even if the client did not receive the response.
     fileprivate var executed: [String?] = []
 }
 
 /// K5 and K6: the result of a call agrees with all of its attempts.
 extension CallCheck {
-    /// A second execution of these has a second effect.
+    /// The methods that have a second effect if they are executed twice.
     private static let unrepeatable: [AnyMethod] = [.kvPut, .keysPutWithTTL, .topicsPublish, .uniqueAllocate]
 
-    /// As the log has it.
+    /// The request ID in the form in which the log stores it.
     static func loggedID(_ id: String) -> String {
         id.hasPrefix("c/") ? id.split(separator: "/").prefix(3).joined(separator: "/") : id
     }
@@ -49,7 +49,7 @@ extension CallCheck {
 
     func checkAttempts(endingWith end: ObservedCall.End) throws {
         let ids = attempts.withID.map(\.id).reduce(into: [String]()) { if $0.last != $1 { $0.append($1) } }
-        // A client takes another ID only if the cluster has not applied the write.
+        // A client may switch to another request ID only if the write was not applied under the earlier one.
         var unapplied = ids.dropLast()
         if case .error(let failure) = end, !failure.mayBeApplied {
             try require(

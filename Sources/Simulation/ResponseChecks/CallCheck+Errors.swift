@@ -7,14 +7,14 @@ internal import Simulation
 
 /// K9: an error needs a reason in the model, or a fault.
 extension CallCheck {
-    /// Connections and leaders are back after this time without a fault.
+    /// After this time without a fault, clients must have reconnected and the cluster must have a leader.
     private static let recoveryTime = Duration.seconds(15)
-    /// A write gets these only from its entry.
+    /// Error codes that only the state machine returns, so the log must have an entry with that result.
     private static let codesOfEntries = [
         "TAKEN", "EXPIRED", "NOT_OWNER", "QUARANTINED", "OPID_ABANDONED", "OPID_FORGOTTEN",
     ]
 
-    /// A member finds these before it changes anything.
+    /// Errors that a member detects before it changes anything.
     private static let rejections: Set<ErrorClass> = [.split, .tooLarge, .quota, .writeRate, .noSpace]
 
     func check(_ error: ObservedCall.Failure) throws {
@@ -34,9 +34,9 @@ extension CallCheck {
         if let known = error.etcdError, [.compacted, .futureRevision, .leaseNotFound, .keyNotFound].contains(known) {
             return (try? isJustified(known, history)) == true
         }
-        // A restore has raised the first revision.
+        // After a restore, the model's first revision is above 1.
         if error.errorClass == .restored { return history.keys.first > 1 }
-        // The second restore of a backup has abandoned the cluster of the first, from which the reader may have read.
+        // The reader may have read from a cluster that was restored once, and then replaced by a second restore.
         if error.errorClass == .otherHistory, call.method == .topicsDescribe {
             return checker.run.map { $0.recoveries > 1 } ?? true
         }
@@ -61,7 +61,7 @@ extension CallCheck {
 
     private func isJustified(_ error: EtcdError, _ history: CommittedHistory) throws -> Bool {
         if let operation = try operation() {
-            // The stored result of a named request may be from another history.
+            // A write with a named request ID may return a result that was stored before a restore.
             if window.isOpenEnded, operation.reads == nil, history.keys.first > 1 { return true }
             return window.results(of: operation).contains { $0.errors.contains(error) }
         }
@@ -110,7 +110,7 @@ extension CallCheck {
         guard let run = checker.run, let since = run.servingSince(at: call.endpoints),
             since + Self.recoveryTime < beganAt
         else { return true }
-        // An operator may end waits and streams, and a caller may give little time.
+        // An operator may end waits and streams, and a caller may set a short timeout.
         let waits = call.method.shape != .unary || call.method == .locksWait
         return waits || run.hasHadShortage || (code == "timed out" && run.elapsed - beganAt < .seconds(1))
     }
@@ -128,13 +128,13 @@ extension CallCheck {
         if error.etcdError == .noSpace, window.moments.contains(where: { history.moments[$0].hasNoSpace }) {
             return true
         }
-        // The moves of a new policy must fit into a request.
+        // A new policy moves claims, and all these moves must fit into one request.
         if call.method == .uniqueDefine, checker.run?.hasSmallRequests == true { return true }
         return (error.errorClass == .tooLarge && call.message.count > 512 << 10) || checker.run?.hasHadShortage == true
     }
 
     private func isDenialJustified(_ history: CommittedHistory) throws -> Bool {
-        // Tokens expire, and passwords change.
+        // Auth tokens expire, and passwords change.
         guard call.user == "root" || call.method == .kvRange else { return true }
         let read = try operation()?.reads?.first
         let range = read.map { KeyRange(key: $0.key, end: $0.rangeEnd) } ?? .all
@@ -166,7 +166,7 @@ extension CallCheck {
         }
     }
 
-    /// For errors that a member finds in its state.
+    /// Whether the cluster's state justifies an error that says that something is missing.
     private func isMissingJustified(_ code: String, _ history: CommittedHistory) throws -> Bool {
         switch call.method {
         case .locksWait:
@@ -185,7 +185,7 @@ extension CallCheck {
                 window.lacks($0.recordKey)
             } ?? true
         case .topicsSubscribe: return (try stream ?? makeStreamCheck())?.mayEnd(with: code, in: window) ?? true
-        // The consumer has read its last message in another history, and this restored one lacks it.
+        // The consumer read its last message before a restore, and the restored cluster lacks that message.
         case .topicsCommit:
             let request: CommitRequest = try decode(call.message)
             guard code == "OFFSET_GONE", history.keys.first > 1, let seen = request.seen?.revision,

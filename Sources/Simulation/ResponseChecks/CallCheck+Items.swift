@@ -6,7 +6,8 @@ internal import MVCC
 internal import Simulation
 
 extension CallCheck {
-    /// A write that repeats one with the same request ID has the result of the first, whose items have other IDs.
+    /// The operation with the queue item IDs of the first write under its request ID. A retry chooses new item IDs, but
+    /// gets the first write's result.
     func withItemsOfFirstWrite(_ operation: RequestOp, _ history: CommittedHistory) -> RequestOp {
         guard let requestID, requestID.hasPrefix("u/"), let first = history.requests[requestID, of: call.user ?? ""]
         else { return operation }

@@ -18,7 +18,7 @@ extension CallCheck {
                 try decode(call.message), try decode(message)
             )
             let granted = history.lease(LeaseID(response.lease), at: moment)?.milliseconds
-            // No member of a simulation has a shortest TTL above two seconds.
+            // A member may raise the TTL to its minimum, which is at most 2 seconds in simulations.
             let isAsked = (request.ttlMilliseconds...max(request.ttlMilliseconds, 2_000)).contains(
                 response.ttlMilliseconds)
             return try require(

@@ -5,7 +5,8 @@ package import HoldfastAPI
 internal import MVCC
 internal import Simulation
 
-/// The models of the log say whether a registry's entry is right. These checks tie requests and responses to entries, and reads to the keys.
+/// K8 for registries. The registry models check the log entries. These checks compare requests and responses with the
+/// entries, and reads with the stored keys.
 extension CallCheck {
     func checkWait(_ request: PlaceRequest, _ history: CommittedHistory) throws {
         try require(
@@ -37,7 +38,7 @@ extension CallCheck {
         // The model does not know revisions from before its first one.
         let isExpected = expected.response.map { $0 == found.withoutHeaders } ?? expected.errors.isEmpty
         let changes = history.moments[moment].outcome?.changes.filter { change in
-            // A leader's release deletes its key.
+            // When the winner of an election resigns, its key is deleted.
             let isOfRelease =
                 if case .hold(.leave(let leave)) = command {
                     change.previous?.created.number == leave.token && change.kind == .delete
@@ -49,7 +50,8 @@ extension CallCheck {
             "with \(brief(operation)) returns \(brief(found))")
     }
 
-    /// Whether the entry is what the request says, and the response what the entry says; and the encoded transaction with its response.
+    /// Returns whether the entry matches the request and the response matches the entry's result. Also returns the
+    /// attached transaction and its response, both encoded.
     private func agrees(_ message: [UInt8], _ command: RegistryCommand, _ output: RegistryOutput?) throws -> (
         Bool, ([UInt8], [UInt8])?
     ) {
@@ -220,14 +222,14 @@ extension CallCheck {
                 )
                 let isRight = times.contains { time in
                     if let claim, claim.record.expires == 0 || claim.record.expires > time {
-                        // The workload checks from whom an owner is hidden.
+                        // The workload checks which users may see an owner.
                         var shown = shown
                         if hidesOwners, shown.owner.isEmpty {
                             shown.owner = String(decoding: claim.record.owner, as: UTF8.self)
                         }
                         return claim.isShown(by: shown)
                     }
-                    // A look-alike may be blocked.
+                    // The name may be reported as blocked because a look-alike is blocked.
                     let isBlocked = block.map { $0.until == 0 || $0.until > time } ?? false
                     guard shown.state == .blocked, !isBlocked else {
                         return shown.state == (isBlocked ? .blocked : .free)
@@ -289,7 +291,7 @@ extension CallCheck {
             }
             let bytes: Int = messages.reduce(0) { $0 + Int($1.payloadBytes) }
             let expected: [Int64] = [Int64(messages.count), messages.first?.offset ?? shown.next, Int64(bytes)]
-            // Offsets jump in a new history.
+            // Offsets jump after a restore or takeover.
             let isEnd = messages.last.map { $0.offset + 1 == shown.next || $0.revision.number <= keys.first } ?? true
             let isRight =
                 expected == [shown.messages, shown.first, Int64(shown.bytes)] && isEnd
@@ -311,7 +313,7 @@ extension Claim {
 }
 
 extension ClaimStep {
-    /// Compares all but the normalised values.
+    /// Whether this command is what `change` requested. Normalised values are not compared.
     package func isAsked(by change: ClaimChange) -> Bool {
         let asked = Terms(lease: LeaseID(change.lease), milliseconds: change.milliseconds)
         let isSame =
@@ -342,7 +344,8 @@ extension ClaimStep {
 }
 
 extension CommittedHistory {
-    /// Whether something other than a key of etcd's form may be first in the queue of these keys, or such a key in that of the lock.
+    /// Whether the name is used both as a lock and as an election, or has a candidate without its key. The first entry
+    /// of one queue may then still have to wait.
     func mayBeBehindOthers(_ name: [UInt8], at revision: Int64) -> Bool {
         let candidates = keys.list(.prefix(SystemKeyspace.prefix + "candidate/".utf8 + name), at: revision)
         return keys.list(EtcdLockQueue(name).range, at: revision).contains { $0.value.isEmpty }

@@ -13,7 +13,7 @@ final class CallCheck: CallObservation {
     let beganAt: Duration
     private(set) var window: Window
     private(set) var stream: (any StreamCheck)?
-    /// As the log has it.
+    /// The call's request ID, in the form in which the log stores it.
     private(set) var requestID: String?
     var attempts = CallAttempts()
     private let close: () -> Void
@@ -90,7 +90,7 @@ final class CallCheck: CallObservation {
         }
     }
 
-    /// Nil unless it is an operation on keys.
+    /// The call's request as an operation on keys; nil for other calls.
     func operation() throws -> RequestOp? {
         switch call.method {
         case .kvRange: RequestOp(request: .range(try decode(call.message)))
@@ -125,18 +125,19 @@ final class CallCheck: CallObservation {
         guard let execution = history.requests[requestID, of: call.user ?? ""] else {
             return try require(window.isOpenEnded, .k4, "has succeeded, and the log does not have request \(requestID)")
         }
-        // A request that has waited has the revision at which it held.
+        // A lock request that had to wait returns the revision at which it got the lock.
         try require(
             execution.outcome.revision.number == revision
                 || (call.method == .locksTake && execution.outcome.revision.number < revision), .k6,
             "has revision \(revision), and its entry \(execution.outcome.revision.number)")
         guard execution.moment > history.firstMoment else { return }
-        // The first write with a named ID may be from another call.
+        // With a named request ID, the entry may come from another call, which had other tokens.
         if requestID.hasPrefix("c/") { try checkFences(history.moments[execution.moment].conditions.fences) }
         if !isShortened { try checkRegistryWrite(message, at: execution.moment, history) }
     }
 
-    /// The model says whether the tokens of an entry are valid. So the entry must have all those of its call.
+    /// L5: the entry must carry exactly the call's fencing tokens, because the model validates only the tokens in the
+    /// entry.
     private func checkFences(_ logged: [Fence]) throws {
         let sent = call.fences.compactMap { $0.split(separator: "=").last.flatMap { Int64($0) } }
         try require(
@@ -146,7 +147,8 @@ final class CallCheck: CallObservation {
 
     private static let fencedAdministration: [AnyMethod] = [.userAdd, .roleAdd, .quotasSet, .memberUpdate]
 
-    /// An entry of the call has its tokens. A configuration has none, so their locks must have their entries at that moment.
+    /// L5 for a write without a request ID: some entry must carry the call's fencing tokens. A membership change
+    /// carries none, so its tokens must be valid at that moment.
     private func checkFencesOfPlainWrite(_ history: CommittedHistory) throws {
         let moments = history.moments[window.moments]
         guard !call.fences.isEmpty, moments.first?.featureLevel ?? 0 >= Feature.fencedAdministration.level else {
@@ -211,7 +213,7 @@ final class CallCheck: CallObservation {
             let (request, response): (LeaseGrantRequest, LeaseGrantResponse) = (
                 try decode(call.message), try decode(message)
             )
-            // No member of a simulation has a shortest TTL above two seconds.
+            // A member may raise the TTL to its minimum, which is at most 2 seconds in simulations.
             let isAsked =
                 (request.ttl...max(request.ttl, 2)).contains(response.ttl) && [0, response.id].contains(request.id)
             let isGranted = moments.contains { history.lease(LeaseID(response.id), at: $0)?.seconds == response.ttl }
@@ -242,7 +244,7 @@ final class CallCheck: CallObservation {
 }
 
 extension CommittedHistory.LeaseLife {
-    /// The TTL as responses have it.
+    /// The TTL in seconds, rounded up as in responses.
     package var seconds: Int64 { Int64((milliseconds + 999) / 1_000) }
 }
 

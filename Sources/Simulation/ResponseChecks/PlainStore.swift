@@ -41,7 +41,7 @@ struct PlainStore {
         case .put(let request): return ResponseOp(response: .put(put(request)))
         case .deleteRange(let request):
             let found = current(KeyRange(key: request.key, end: request.rangeEnd))
-            // A stand-in counts as deleted once, and stays until the holders have left.
+            // A deletion counts a lock's `StandIn` key once, but the key stays until the holders have left.
             let standIns = Set(found.map(\.key).filter { history.keys[StandIn.records + $0, at: base] != nil })
             let count = found.count - spared.intersection(standIns).count
             spared.formUnion(standIns)
@@ -62,7 +62,7 @@ struct PlainStore {
         }
     }
 
-    /// With the changes of the transaction so far.
+    /// The keys in the range, including the transaction's changes so far.
     private func current(_ range: KeyRange) -> [MVCC.KeyValue] {
         var found = history.keys.list(range, at: base)
         for change in changes where KeyVersions.has(range, change.current.key) {
@@ -198,7 +198,7 @@ extension ResponseOp {
         }
     }
 
-    /// The keys that its ranges return.
+    /// The keys that the response's ranges return.
     var keys: [[UInt8]] {
         switch response {
         case .range(let range): range.kvs.map(\.key)
@@ -209,7 +209,7 @@ extension ResponseOp {
 }
 
 extension RequestOp {
-    /// The reads of all branches; nil if one may write.
+    /// The reads of all branches; nil if any branch may write.
     var reads: [RangeRequest]? {
         switch request {
         case .range(let range): return [range]

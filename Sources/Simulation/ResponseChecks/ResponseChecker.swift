@@ -8,33 +8,34 @@ package protocol CheckedRun: AnyObject {
     /// The model of the cluster that has these endpoints now.
     func history(at endpoints: [String]) -> CommittedHistory?
     var elapsed: Duration { get }
-    /// Since when nothing has kept the cluster at these endpoints from serving.
+    /// Since when no fault has kept the cluster at these endpoints from serving.
     func servingSince(at endpoints: [String]) -> Duration?
-    /// Whether memory or disk space has been short, or requests too many.
+    /// Whether the cluster has been short of memory or disk space, or overloaded.
     var hasHadShortage: Bool { get }
     /// Whether members accept only requests of some kilobytes.
     var hasSmallRequests: Bool { get }
-    /// How often the operator has given up the cluster, to go on with a copy.
+    /// How often the operator has replaced the cluster with a copy.
     var recoveries: Int { get }
     var isCallerDead: Bool { get }
     func violate(_ invariant: Invariant, _ finding: String)
 }
 
-/// Checks every call of every client against the model of its cluster. Unchecked: a simulation has one thread.
+/// Checks every call of every client against the model of its cluster. Unchecked `Sendable`: a simulation has one
+/// thread.
 package final class ResponseChecker: CallObserver, @unchecked Sendable {
     /// Nil before and after the run.
     package weak var run: (any CheckedRun)?
     /// The calls that have not ended.
     private var open: [Int: ObservedCall] = [:]
     private var lastCall = 0
-    /// Request IDs whose clients were told *not applied*, with their users.
+    /// The request IDs of writes that were reported as *not applied*, with their users.
     var notApplied: [(id: String, user: String, history: CommittedHistory)] = []
     var attempts = Attempts()
 
     package init() {}
 
     package func begin(_ call: ObservedCall) -> any CallObservation {
-        // The table of client IDs is shared, so each one that a client gets in vain may remove that of another.
+        // All clients share the table of client IDs, so each needless ID may evict that of another client.
         if call.method == .operationsOpen, run?.isCallerDead == false,
             open.values.contains(where: { $0.method == call.method && $0.client == call.client })
         {
@@ -45,7 +46,7 @@ package final class ResponseChecker: CallObserver, @unchecked Sendable {
         return CallCheck(call, self) { [self, lastCall] in open[lastCall] = nil }
     }
 
-    /// The moments from now on, for a call that begins.
+    /// A window that starts now, for a new call.
     package func window(at endpoints: [String]) -> Window { Window(run, endpoints) }
 
     /// Counts open calls.
@@ -55,10 +56,11 @@ package final class ResponseChecker: CallObserver, @unchecked Sendable {
         }
     }
 
-    /// For traces: what clients wait for.
+    /// The open calls, as text for traces.
     package var openCalls: [String] { open.sorted { $0.key < $1.key }.map { "\($1.method.name) \($1.message.text)" } }
 
-    /// K5. Call this at the end, because such a write could be applied at any later time.
+    /// K5: no write that was reported as *not applied* is in the log. Call this at the end, because such a write could
+    /// be applied at any later time.
     package func checkNotApplied() {
         for (id, user, history) in notApplied where history.requests[id, of: user]?.outcome.hasEffect == true {
             run?.violate(.k5, "request \(id) has failed as not applied, and is applied")

@@ -5,7 +5,8 @@ internal import MVCC
 internal import Protobuf
 internal import Simulation
 
-/// A subscription begins where it was asked to, and has the messages of the model in their order, without a gap.
+/// Checks that a subscription starts at the requested position, and delivers the model's messages in order, without a
+/// gap.
 struct SubscriptionCheck: StreamCheck {
     private var positions: [TopicPosition]
     private var lastRevision: Int64 = 0
@@ -39,7 +40,8 @@ struct SubscriptionCheck: StreamCheck {
         }
     }
 
-    /// What the position has meant at the moments of the call.
+    /// The offsets at which the subscription may start: the requested one, or those that its consumer had during the
+    /// window.
     private func offsets(of position: TopicPosition, _ topic: Topic, _ window: Window) -> Set<Int64> {
         guard !position.consumer.isEmpty else { return [position.offset] }
         let key = topic.key(ofConsumer: Array(position.consumer.utf8))
@@ -56,7 +58,7 @@ struct SubscriptionCheck: StreamCheck {
             if !topic.isReserved, window.lacks(topic.recordKey) { return true }
             return offsets(of: position, topic, window).contains { offset in
                 let all = keys.keysEver(in: topic.messages)
-                // Either the offset was never assigned, or a message that it needs is gone.
+                // Either the offset was never assigned, or a message that the subscription needs has been deleted.
                 guard code == "OFFSET_GONE" else { return offset > 0 && window.lacksMessage(topic.key(of: offset - 1)) }
                 return (offset > 0 ? [topic.key(of: offset)] : all).contains { !keys.keeps($0, at: keys.last) }
                     && (offset <= 0

@@ -12,14 +12,14 @@ protocol StreamCheck {
     func mayEnd(with code: String, in window: Window) -> Bool
 }
 
-/// A watch has exactly the changes of the model, and its progress never passes one.
+/// Checks that a watch delivers exactly the model's changes, and that no progress notification skips a change.
 struct WatchCheck: StreamCheck {
     private var request = WatchCreateRequest()
     private var next: Int64 = 0
     private var isCancelled = false
     private var fragments: [Event] = []
     private let user: String?
-    /// The member of a partition group that has asked for only its own changes.
+    /// For a watch on a partition group: the worker that has requested only its own changes.
     private let follower: Int64?
 
     init(_ first: WatchRequest, of user: String?, fields: [(name: String, value: String)]) {
@@ -47,7 +47,8 @@ struct WatchCheck: StreamCheck {
         return own(before) == own(after)
     }
 
-    /// The event as it is stored. A follower also gets the tokens of its partitions, each of which must name its partition and epoch.
+    /// The event in its stored form. A worker's watch also carries fencing tokens, which are checked against partition
+    /// and epoch, and removed.
     private func withoutTokens(_ event: Event) throws -> Event {
         guard let follower, let current = event.kv,
             current.key.dropFirst(request.key.count).starts(with: "table/".utf8),
@@ -107,7 +108,7 @@ struct WatchCheck: StreamCheck {
             event.prevKV = request.prevKV ? change.previous?.message : nil
             return event
         }
-        // A compaction takes the previous versions of the changes at its revision.
+        // A compaction deletes the previous versions of the changes up to its revision.
         for (place, event) in zip(expected.indices, events)
         where event.prevKV == nil && event.kv?.modRevision ?? 0 <= compacted {
             expected[place].prevKV = nil

@@ -3,14 +3,16 @@ package import EtcdAPI
 package import MVCC
 package import Simulation
 
-/// The moments of a cluster from the beginning of a call until now. A linearizable call takes effect at one of them.
+/// The states of a cluster from the start of a call until now. A *moment* is the state after one command, and a
+/// linearizable call takes effect at one of the window's moments.
 ///
-/// Unchecked: a simulation has one thread.
+/// Unchecked `Sendable`: a simulation has one thread.
 package struct Window: @unchecked Sendable {
     private weak var run: (any CheckedRun)?
     private let endpoints: [String]
     private let began: (history: CommittedHistory?, moment: Int)
-    /// Whether it reaches back to the first moment: for a read that may be stale, or a write that may repeat an old result.
+    /// Whether the window reaches back to the model's first moment: for a read that may be stale, or a write that may
+    /// return a stored result.
     package var isOpenEnded = false
 
     init(_ run: (any CheckedRun)?, _ endpoints: [String]) {
@@ -29,7 +31,7 @@ package struct Window: @unchecked Sendable {
         history.map { (isOpenEnded ? $0.firstMoment : began.moment)..<$0.now + 1 } ?? 0..<0
     }
 
-    /// Each once, ascending.
+    /// The revisions that the store had during the window.
     package var revisions: ClosedRange<Int64> {
         history.map { $0.moments[moments.lowerBound].revision...$0.keys.last } ?? 0...0
     }
@@ -54,11 +56,12 @@ package struct Window: @unchecked Sendable {
         moments.contains { history?.moments[$0].brokenLeases.contains(lease) == true }
     }
 
-    /// What an operation on keys may have returned: at each moment, if its changes are those that followed. Responses have no headers.
+    /// The results that an operation on keys may have returned: one for each moment after which the store made exactly
+    /// the operation's changes. The responses have no headers.
     ///
     /// - Parameters:
-    ///   - revision: only results with this revision in their header.
-    ///   - order: keys that a sort finds equal are in this order.
+    /// - revision: only results with this revision in their header.
+    /// - order: the order of keys that the sort treats as equal.
     package func results(of operation: RequestOp, at revision: Int64? = nil, order: [[UInt8]] = []) -> [PlainResult] {
         guard let history else { return [] }
         var candidates = moments

@@ -2,7 +2,7 @@
     internal import Mutations
 
     extension Mutation {
-        /// The rows for access that is taken away.
+        /// The rows of the mutations in revoking access.
         var accessRow: Row? {
             switch self {
             case .loginPassesToNamesake: Row("a login works for a new user with its name", seeds: 1_000)

@@ -2,7 +2,7 @@
     internal import Mutations
 
     extension Mutation {
-        /// The rows for what the state machine decides about who holds what.
+        /// The rows of the mutations in how the state machine assigns locks and other resources.
         var lockRow: Row? {
             switch self {
             case .etcdKeyOvertakesHolder:

@@ -2,7 +2,7 @@
     internal import Mutations
 
     extension Mutation {
-        /// The rows for the ledger of the clients' memory.
+        /// The rows of the mutations in the accounting of the clients' memory.
         var memoryRow: Row? {
             switch self {
             case .reservationNeverReturns:

@@ -2,7 +2,7 @@
     internal import Mutations
 
     extension Mutation {
-        /// The rows for what registries leave to later entries.
+        /// The rows of the mutations in sweeps: cleanups that registries continue in later entries.
         var sweepRow: Row? {
             switch self {
             case .sweepIsNotProposed:

@@ -3,13 +3,15 @@
     internal import Simulation
 
     extension Mutation {
-        /// What a mutation does, the runs that detect it, and how many of their seeds must be enough. A budget of 0 says that no known run does.
+        /// A mutation's description, the runs that detect it, and the number of seeds within which they must. A budget
+        /// of 0 means that no known run detects it.
         struct Row {
             private var row: MutationRow
             private var hasMask = false
             private var isHidden = false
 
-            /// For runs of the cores. A mask is a second defence, so the mutation runs with it and without it; `hiddenBy` is one that hides it always.
+            /// For runs of the cores. A *mask* is a second defence that can hide the mutation, which then runs with and
+            /// without it. `hiddenBy` names a mask that always hides it.
             init(_ text: String, seeds: UInt64, mask: String? = nil, hiddenBy: String? = nil) {
                 row = MutationRow(ChosenMutation(""), text: text, budget: seeds)
                 (hasMask, isHidden) = (mask != nil || hiddenBy != nil, hiddenBy != nil)

@@ -10,7 +10,8 @@ final class WorkerProcess {
     private var lines = LineBuffer()
     private var errorLines = LineBuffer()
     private var lastError = ""
-    /// The worker's processor time at the first look after its last line and now, and when that last rose.
+    /// The worker's CPU time at the first and at the latest poll since its last line, and when that time last
+    /// increased.
     private var sinceOutput: (first: UInt64, last: UInt64, roseAt: UInt64)?
     /// Why this process killed the worker; nil if it did not.
     private var forcedEnding: WorkerEnding?
@@ -69,8 +70,8 @@ final class WorkerProcess {
         return received
     }
 
-    /// Nanoseconds that the worker has computed since its last line, or for which it has not computed at all.
-    /// The time in which other processes have the processors does not count.
+    /// Nanoseconds of CPU time that the worker has used since its last line, or the time for which it has used none,
+    /// whichever is longer. So a busy machine does not make a worker look hung.
     func silence() -> UInt64 {
         let now = Clocks.monotonic()
         let used = (try? ProcessStatistics(pid: child.pid))?.processorNanoseconds ?? 0
@@ -103,7 +104,8 @@ final class WorkerProcess {
         try child.send(.kill)
     }
 
-    /// Nil while the worker runs. Then its last output, the run that was lost with it, and the order for the seeds that it has not started.
+    /// Nil while the worker runs. After its exit: its last output, the run that was lost with it, and the order for the
+    /// seeds that it did not start.
     func poll() throws(SystemError) -> (received: [WorkerLine], lost: RunReport?, rest: WorkerOrder?)? {
         guard let ending = try child.poll() else { return nil }
         let received = try listen()

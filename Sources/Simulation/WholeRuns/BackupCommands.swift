@@ -15,14 +15,14 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// What `snapshot restore` is asked to read, and what the library of the members finds there.
+/// The backup that `snapshot restore` is asked to read, and its contents as the members' code reads them.
 struct RestoreSource {
     /// The path, and the flags that say how to read it.
     let arguments: [String]
-    /// Nil if it cannot be read.
+    /// The backup's contents; nil if it cannot be read.
     let stored: StoredBackup?
     let isMoment: Bool
-    /// The last states in the files around it; nil if those cannot be read.
+    /// The latest states in the backup's directory; nil if those files cannot be read.
     let latest: [CoordinationState]?
 
     init(_ path: String, at target: RecoveryPoint.Target? = nil, identity: AgeIdentity? = nil, skipsHash: Bool = false)
@@ -56,12 +56,12 @@ struct RestoreSource {
         guard let state = stored?.contents.state else { return 1 }
         if keepsRevisions, latest?.contains(where: { $0.revision > state.revision }) != false { return 1 }
         guard latest == nil else { return 0 }
-        // Nothing says what the later files have taken away.
+        // The later files are unreadable, so the restore cannot know which access was revoked, and needs a flag.
         return flags.contains(state.auth.isEnabled ? "--restore-access" : "--allow-no-auth")
             || (!state.auth.isEnabled && !isMoment) ? 0 : 1
     }
 
-    /// The notes about later changes, and whether each is due.
+    /// The notes about later changes that the command can print, and whether it must print each.
     fileprivate func notes(about state: CoordinationState, restoredAs auth: AuthStore) -> [(text: String, isDue: Bool)]
     {
         let (ends, gainsLogins) = (latest ?? [], auth.isEnabled && !state.auth.isEnabled)
@@ -78,7 +78,7 @@ struct RestoreSource {
         ]
     }
 
-    /// What is wrong with the users and roles of the restored cluster.
+    /// A violation in the users and roles of the restored cluster, if there is one.
     fileprivate func problem(with auth: AuthStore, of moment: AuthStore, flags: [String]) -> String? {
         let ends = (latest ?? []).map(\.auth)
         if ends.contains(where: { $0.revokedCount > auth.revokedCount }) { return "accepts a revoked certificate" }
@@ -99,9 +99,9 @@ struct RestoreSource {
     }
 }
 
-/// The commands of `snapshot`. Call these in the script, which has the files.
+/// The subcommands of `snapshot`. Call these from the run's script, whose machine has the files.
 extension CommandRunner {
-    /// Saves a backup that has proved to be current, and returns its path.
+    /// Runs `snapshot save` until it succeeds, and returns the path of the backup.
     func saveBackup(of cluster: HoldfastClient.Configuration, _ history: CommittedHistory?) async throws -> String {
         let path = "/backup-\(run.choose(below: .max))"
         while true {
@@ -118,7 +118,7 @@ extension CommandRunner {
 
     /// Runs `snapshot restore` for one member, and checks what it prints.
     ///
-    /// - Returns: the ID of the new cluster; nil if the command has rightly failed.
+    /// - Returns: the ID of the new cluster; nil if the command has failed as expected.
     @discardableResult
     func restore(_ source: RestoreSource, as settings: ServerSettings, flags: [String] = [], raise: Int64 = 0)
         async throws -> UInt64?
@@ -219,7 +219,7 @@ extension CommandRunner {
             let id = try await runner.restore(
                 source, as: settings, flags: flags, raise: pick([0, 0, 0, 0, 1_000, 1 << 41, 1 << 52]))
             guard id != nil, happens(oneIn: 2) else { continue }
-            // A restore overwrites nothing, and needs to know the members.
+            // A restore must overwrite nothing, and must be told the members.
             let files = try Directory.open("\(directory)/member").items()
             let invalid: [[String]] = [
                 line + ["--single-member"], Array(line.dropLast()), ["--name=c"] + line[1...],
@@ -231,7 +231,7 @@ extension CommandRunner {
         }
     }
 
-    /// `snapshot status`.
+    /// Checks the output of `snapshot status`.
     func checkStatus(of path: String, identity: AgeIdentity? = nil) async throws {
         let format = pick([CommandOutput.Format.simple, .json, .table, .fields])
         let stored = try? StoredBackup(path, .init(hash: .verifiedIfPresent), identities: [identity].compactMap(\.self))
@@ -253,7 +253,7 @@ extension CommandRunner {
         require(isRight, "the status of \(path) must have revision \(revision) and \(keys) keys", result)
     }
 
-    /// `snapshot list`, and the commands that read one of the listed files.
+    /// Checks `snapshot list`, and the commands that read one of the listed files.
     func checkList(of directory: String, identity: AgeIdentity?) async throws {
         let ranges = try? RestorableRange.all(at: directory, identities: [identity].compactMap(\.self))
         let format = pick([CommandOutput.Format.json, .table])
@@ -277,7 +277,7 @@ extension CommandRunner {
 }
 
 extension AgeIdentity {
-    /// Writes its file.
+    /// Writes the private key to a file, and returns the flag that names the file.
     func flags() throws -> [String] {
         try Directory.open("/").open("identity", .create).write(Array(fileText.utf8), at: 0)
         return ["--identity=/identity"]

@@ -4,7 +4,8 @@ internal import Mirroring
 internal import WholeSimulation
 internal import Workloads
 
-/// Changes old keys while a mirror makes its first copy, and ends the mirror as soon as the second site calls that copy complete.
+/// Changes old keys while a mirror makes its first copy, and ends the mirror as soon as the second site reports that
+/// copy as complete.
 struct BusyFirstCopy: Sendable {
     private static let prefix = "~busy/"
     private static let keys = (0..<60).map { Key("\(prefix)\($0)") }
@@ -42,7 +43,7 @@ struct BusyFirstCopy: Sendable {
         }
     }
 
-    /// Call this after the takeover.
+    /// Checks that the copy has all the keys. Call this after the takeover.
     func check() async throws {
         let found = try await run.world.withRecoveredCluster { try await $0.list(.prefix(Key(Self.prefix))) }
         guard found.content.count < Self.keys.count else { return }

@@ -19,7 +19,7 @@ struct CommandRunner: Sendable {
 
     /// The exit code after Ctrl-C.
     static let interrupted: Int32 = 130
-    /// For a command that must end, and for what must happen while no fault is in the way.
+    /// The time limit for a command that must end, and for anything that must happen while there is no fault.
     private static let timeMax = Duration.seconds(40)
     private static let commonFlags = ["endpoints", "user", "timeout", "write-out"]
 
@@ -105,7 +105,7 @@ struct CommandRunner: Sendable {
     }
 
     private func checkIsListed(_ path: String, _ arguments: [String]) {
-        // `CommandWorkload` draws the flags of that one.
+        // `CommandWorkload` covers the flags of `snapshot save`.
         guard path != "snapshot save" else { return }
         guard let listed = OperatorCommands.lines[path] else {
             return run.world.violate(.test, "OperatorCommands lacks `\(path)`")
@@ -120,12 +120,12 @@ struct CommandRunner: Sendable {
 
     // MARK: Checks
 
-    /// K10.
+    /// K10: reports a violation unless the condition holds.
     func require(_ holds: Bool, _ rule: @autoclosure () -> String, _ result: CommandOutput? = nil) {
         if !holds { run.violate(.command, rule() + (result.map { ", and it \($0.ending)" } ?? "")) }
     }
 
-    /// Waits until a check has no finding. It is a violation if one remains.
+    /// Waits until the check returns nil. A finding that remains at the time limit is a violation.
     func waitUntilNil(_ finding: () async throws -> String?) async throws {
         var (waited, pause) = (Duration.zero, Duration.milliseconds(20))
         while let found = try await finding() {
@@ -150,7 +150,7 @@ struct CommandRunner: Sendable {
 
     func pick<Choice>(_ choices: [Choice]) -> Choice { choices[run.choose(below: choices.count)] }
 
-    /// Each of the flags, or not.
+    /// A random subset of the flags.
     func some(of flags: [String], oneIn count: Int = 2) -> [String] { flags.filter { _ in happens(oneIn: count) } }
 
     func sleep(for time: Duration) async throws { try await HoldfastClock().sleep(for: time) }

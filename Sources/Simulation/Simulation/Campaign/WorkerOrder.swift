@@ -15,7 +15,7 @@ public struct WorkerOrder: Hashable, Sendable {
     public var records = false
     /// The part of each run that is kept.
     public var cut = Cut()
-    /// The place in the ``MutationTable`` that has given the order.
+    /// The index of the row of ``MutationTable`` that this order belongs to.
     var row: Int?
 
     public init(_ seeds: SeedSlice, profile: Profile) {

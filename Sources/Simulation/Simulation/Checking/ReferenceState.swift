@@ -92,7 +92,7 @@ struct CommittedEntry {
     let stamp: UInt64
     /// The result of its command; nil if it has none.
     let outcome: Outcome?
-    /// What the command has taken of its `EntryBudget`.
+    /// The steps of its `EntryBudget` that the command used.
     let steps: Int
     private let command: ArraySlice<UInt8>
 

@@ -1,4 +1,4 @@
-// What faults do, as far as it is the same in runs of the cores and in whole runs.
+// The effects of faults that runs of the cores and whole runs share.
 
 package import Determinism
 package import Raft

@@ -59,10 +59,10 @@ package enum TriggeredFault: UInt8, Hashable {
     case isPaused
     /// Not the sender: the receiver of the message loses power before the next flush of its log.
     case receiverLosesPower
-    /// The operator requests one or two membership changes from it.
+    /// The operator requests one or two membership changes from the sender.
     case isAskedForChange
 
-    /// Those that can happen to any process.
+    /// The triggered faults that can happen to any process.
     static let ofProcesses: [TriggeredFault] = [.losesPower, .stops, .isIsolated, .isPaused, .receiverLosesPower]
 }
 
@@ -72,11 +72,11 @@ package enum AimedEffect: UInt8, CaseIterable, Hashable {
     case cut
     /// The task of the call does not run for a moment.
     case pause
-    /// It does not run until the session of its workload is lost.
+    /// The task of the call does not run until its workload has lost its session.
     case sessionLoss
     /// The process is killed or frozen, or its requests arrive late.
     case crash
-    /// The task does not run until the operator has restored the cluster. It is in no plan.
+    /// The task does not run until the operator has restored the cluster. This effect is never part of a fault plan.
     case restore
 }
 
@@ -130,9 +130,9 @@ package enum FaultKind: Hashable {
     case pauseClients(Target)
     /// The clients reach no member.
     case isolateClients(Target)
-    /// Responses reach the clients late, and then nothing does.
+    /// Responses reach the clients late, and then not at all.
     case delayClients(Target)
-    /// Hits points of the calls that clients make meanwhile.
+    /// Hits the calls that clients make meanwhile, at the points that `AimedFaults` chooses.
     case aimed(AimedEffect)
 
     // Clocks.
@@ -173,7 +173,7 @@ package enum FaultKind: Hashable {
 
     // Load.
     case burst(requests: Int)
-    /// The process has this part of its memory limit, in whole runs.
+    /// In whole runs: the process appears to use this percentage of its memory limit.
     case memoryShortage(Target, percent: Int)
 
     /// The classes of faults. Each run uses some of them.

@@ -1,10 +1,11 @@
 internal import Determinism
 internal import Raft
 
-/// A repair without the members that have the lost entries: some members fall behind, another one is damaged, and after its restart it reaches
-/// only those.
+/// A repair without the members that have the lost entries: some members fall behind, another one is damaged, and after
+/// its restart it reaches only those.
 ///
-/// Its promise must prevent them from electing a leader until a member with the entries is back.
+/// The log end that the damaged member has promised must prevent them from electing a leader until a member with the
+/// entries is back.
 final class LoneRepairFault: WorldPart {
     unowned let world: World
     /// Stays false if the cluster needs the member's disk when the damage is due.

@@ -12,7 +12,8 @@ final class RollingUpgrade: WorldPart {
         for (index, moment) in plan.moments.enumerated() {
             members[index].isOlderRelease = true
             world.schedule(at: Instant(nanoseconds: moment)) {
-                // Below the floor a member that was never recorded does not count, so a new cluster begins with one release.
+                // Below the minimum feature level, a member that never registered is not waited for. So a new cluster
+                // must start with one release.
                 let isNew = self.members.allSatisfy { $0.process?.replica.isBelowFloor ?? true }
                 for member in isNew ? self.members : [self.members[index]] where member.isOlderRelease {
                     self.upgrade(member)

@@ -33,7 +33,7 @@ public struct MutationRow: Hashable, Sendable {
     public var isCaught: Bool { if case .caught = result { true } else { false } }
 
     public internal(set) var result = Result.open
-    /// The total of all runs so far.
+    /// How often the mutated line has run, over all runs so far.
     var hits: UInt64 = 0
     var runs: UInt64 = 0
 

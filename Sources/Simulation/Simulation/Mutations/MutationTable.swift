@@ -4,9 +4,9 @@
 public struct MutationTable: WorkScheduler, Sendable {
     public private(set) var rows: [MutationRow]
     private var waiting: [WorkerOrder] = []
-    /// The rows whose cached seed has not been tried to its end.
+    /// The rows whose run with the cached seed has not finished.
     private var cached: Set<Int> = []
-    /// The catches whose seed has yet to run without the mutation.
+    /// The detections whose seed has yet to pass without the mutation.
     private var unconfirmed: [Int: MutationRow.Result] = [:]
     /// The seed at which a row's worker has stopped without a result.
     private var passedOver: [Int: UInt64] = [:]
@@ -41,7 +41,7 @@ public struct MutationTable: WorkScheduler, Sendable {
         rows[place].hits += report.hits
         guard let violation else { return true }
         guard report.hits > 0 else {
-            // The lack of a mask can fail a run by itself. That says nothing, so the next seed is tried.
+            // A run can fail just because the mask is removed. That proves nothing, so the next seed is tried.
             if order.mutation?.isUnmasked == true {
                 passedOver[place] = seed
             } else {
@@ -65,7 +65,7 @@ public struct MutationTable: WorkScheduler, Sendable {
         } else if let rest {
             waiting.insert(rest, at: 0)
         } else if cached.remove(place) != nil {
-            // At the end, so that the rows with a good seed have their results first.
+            // Queued last, so that rows whose cached seed still works get their results first.
             waiting.append(self.order(place, seeds: 0..<rows[place].budget))
         } else if let next, next < rows[place].budget {
             waiting.insert(self.order(place, seeds: next..<rows[place].budget), at: 0)

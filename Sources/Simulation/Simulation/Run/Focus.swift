@@ -17,7 +17,7 @@ public struct Focus: Hashable, Sendable {
         }
     }
 
-    /// Those of the choices that it names.
+    /// The choices that the focus names.
     package func named<Choice: RawRepresentable<String> & CaseIterable>(_: Choice.Type) -> [Choice] {
         Choice.allCases.filter { names.contains($0.rawValue) }
     }
@@ -25,16 +25,16 @@ public struct Focus: Hashable, Sendable {
     var words: [String] { names.isEmpty ? [] : ["--focus", names.joined(separator: ",")] }
 }
 
-/// What some whole runs have, and others not.
+/// A feature that only some whole runs have.
 package enum RunFeature: String, CaseIterable, Sendable {
     case authentication
-    /// Login tokens that last for seconds.
+    /// Auth tokens that last for seconds.
     case shortTokens = "short-tokens"
     /// Workloads that need no root run as a user with permission for all keys and registries. It implies authentication.
     case restrictedUser = "restricted-user"
-    /// Pages, batches and the work of a turn have a few items.
+    /// Pages, batches and the work of one turn are limited to a few items.
     case smallSlices = "small-slices"
-    /// Registries delete a few keys in an entry, and place groups of a few members later.
+    /// Registries delete only a few keys per entry, and defer the assignment even for groups of a few workers.
     case smallSweeps = "small-sweeps"
     case fewClientIDs = "few-client-ids"
     /// A `--max-request-bytes` that workloads can reach.
@@ -50,9 +50,11 @@ package enum RunFeature: String, CaseIterable, Sendable {
     /// Faults at points of the calls of clients.
     case aimedFaults = "aimed-faults"
     case slowResponses = "slow-responses"
-    /// Links between members often close because of a damaged frame, which loses what is on its way. Only with a focus.
+    /// Links between members often close because of a corrupt frame, which loses the messages in flight. Only with a
+    /// focus.
     case damagedFrames = "damaged-frames"
-    /// While the process is short of memory, clients have so little that their accounts are closed. Only with a focus.
+    /// While a member is short of memory, clients have so little of it that the member closes connections. Only with a
+    /// focus.
     case littleMemory = "little-memory"
     case replacedMember = "replaced-member"
     /// `--force-new-cluster`, in runs with a backup or a mirror.

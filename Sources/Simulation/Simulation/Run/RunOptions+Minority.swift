@@ -11,7 +11,7 @@ extension RunOptions {
         electionNanoseconds = random.pick([500_000_000, 1_000_000_000])
         (baseline, faultNanoseconds, clients) = (.fair, 40_000_000_000, 3)
         let named = focus.named(MinorityFault.self)
-        // Partitions have many shapes.
+        // Network partitions are drawn more often, because they have many shapes.
         let usual = MinorityFault.allCases + [.slowDisk] + Array(repeating: .partition, count: 5)
         for seconds in Self.minorityFaultSeconds {
             let choice = random.pick(named.isEmpty ? usual : named)
@@ -70,7 +70,8 @@ package enum MinorityFault: String, CaseIterable, Sendable {
 }
 
 extension FaultKind {
-    /// The only fault of a minority run that hits all members. No leader is better than another then.
+    /// Whether all disks are slow: the only fault of a minority run that hits all members. A change of leader does not
+    /// help then.
     package var slowsAllDisks: Bool {
         if case .slowDisk(.all, _) = self { true } else { false }
     }

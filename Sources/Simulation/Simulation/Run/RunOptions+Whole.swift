@@ -20,7 +20,7 @@ extension RunOptions {
         members = random.pick([1, 3, 3, 3, 3, 3, 3, 5])
         electionNanoseconds = random.pick([500_000_000, 1_000_000_000])
         planWholeRun(lasting: 2 * Self.partNanoseconds)
-        // The other faults seldom take the quorum for longer than a TTL.
+        // The other faults seldom cause a loss of quorum that is longer than a TTL.
         if has(.outage) {
             add([.stop(.majority), .stop(.follower), .stop(.all)], seconds: 8...18, for: .outage)
             // The leader loses its majority, and stays up.
@@ -46,14 +46,14 @@ extension RunOptions {
             add([.delayClients(.anyone), .delayClients(.half)], seconds: 8...10, for: .slowResponses)
         }
         if has(.replacedMember) { add([.replaceMember], seconds: 1...5, for: .replacedMember) }
-        // TCP repeats no request.
+        // TCP never delivers a request twice.
         let scenarios = LeaderLeaseScenario.allCases.filter { $0 != .oldRequest }.map(FaultKind.leaseScenario)
         if replica.pledgesVote { for _ in 0..<2 { add(scenarios, seconds: 4...6, &random) } }
         if has(.aimedFaults) { addAimedFaults() }
         numberPlan()
     }
 
-    /// They begin with the quarters of the run, because the operator restores a cluster between two of those.
+    /// Adds faults that start at the quarters of the run, because the operator restores a cluster between two quarters.
     private mutating func addAimedFaults() {
         var random = stream(named: "aims")
         let all = AimedEffect.allCases.filter { $0 != .restore }
@@ -109,7 +109,7 @@ extension RunOptions {
         }
         while true {
             switch FaultPlan.kind(of: choice, self, &random) {
-            // TCP repeats nothing.
+            // TCP never delivers a message twice.
             case .replay, .trigger(.configuration, _): continue
             case let kind: return kind
             }

@@ -167,7 +167,7 @@ public struct RunOptions: Sendable {
         options.scrubTicks = replica.scrubTicks
         options.resultsKept = replica.resultsKept
         options.reportsConsensusSteps = isRefined
-        // In runs with leader leases, a member may withdraw its pledge, or make it again.
+        // In runs with leader leases, a member may restart with or without its promise to withhold votes.
         options.pledgesVote = replica.pledgesVote && random.draw(below: 2) == 0
         return options
     }
@@ -223,7 +223,7 @@ public struct RunOptions: Sendable {
     }
 }
 
-/// An upgrade of the members during a run, one by one or all at once, while clients and faults continue (P8).
+/// An upgrade of the members during a run, one by one or all at once, while clients and faults continue.
 struct UpgradePlan: Sendable {
     /// When each initial member restarts with the newer release, in nanoseconds.
     var moments: [UInt64]

@@ -110,7 +110,7 @@ extension World {
 
     func step(_ member: SimulatedMember, _ input: Replica.Input) {
         var input = input
-        // As the services of a member do.
+        // Real services also hold requests until the cluster has the minimum feature level.
         if case .requests(var requests) = input {
             for index in requests.indices { requests[index].needsFloor = true }
             input = .requests(requests)

@@ -103,7 +103,8 @@ final class World {
         handler.handle(response.id.number - handler.first, response.result, member)
     }
 
-    /// V6: every member builds the result of a write, so it may hold only few of the keys that the write has read.
+    /// V6: every member builds the result of a write, so the result may retain only a few of the keys that the write
+    /// has read.
     private func checkKeysKept(by outcome: Outcome, of member: SimulatedMember) {
         guard outcome.replay == .none, case .success(.transaction(let transaction)) = outcome.result else { return }
         var (keys, bytes) = (0, 0)

@@ -5,7 +5,7 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// Draws the parameters of calls, around the thresholds of the product and with ordinary odd values.
+/// Draws random parameters for calls: values near the product's thresholds, and common edge cases.
 struct CallParameters: Sendable {
     /// Keys that are prefixes and neighbours of each other.
     private static let names = ["a", "a/", "a/b", "a0", "aa", "b", "b\u{7F}", "c", "many/07"]
@@ -17,10 +17,10 @@ struct CallParameters: Sendable {
 
     let prefix: String
     private let names: [String]
-    /// The last ones that were granted, of which some have ended.
+    /// The most recently granted leases, some of which have ended.
     private let leases = Guarded<[Int64]>([])
     private let lastMark = Guarded(0)
-    /// The marks of writes that have failed as not applied.
+    /// The markers of writes that have failed as not applied.
     private let unapplied = Guarded<[String]>([])
 
     /// - Parameter hasEmptyName: whether the prefix itself is a key, which is the empty key of a client with that prefix.
@@ -28,7 +28,7 @@ struct CallParameters: Sendable {
         (self.prefix, names) = (prefix, Self.names + (hasEmptyName ? [""] : []))
     }
 
-    /// A text that no other write has.
+    /// A marker that no other write has.
     func mark() -> String { "<\(prefix)\(lastMark.next())>" }
 
     func key(_ worker: Worker) -> String { prefix + worker.pick(names) }
@@ -51,14 +51,14 @@ struct CallParameters: Sendable {
         ])
     }
 
-    /// One that lives, has ended, or never was.
+    /// A lease ID that is valid, has ended, or never existed.
     func lease(_ worker: Worker) -> Int64 { worker.pick(leases.value.suffix(4) + leases.value.suffix(2) + [404]) }
 
     func leaseOrNone(_ worker: Worker) -> Int64 { worker.happens(oneIn: 3) ? lease(worker) : 0 }
 
     func add(lease: Int64) { leases.change { $0 = $0.suffix(8) + [lease] } }
 
-    /// K5: no key may ever get the marks in this text.
+    /// K5: records that no key may ever contain the markers in this text.
     func forbid(_ text: String, except other: String = "") {
         let marks = text.split(separator: "<").dropFirst().map { "<\($0.prefix { $0 != ">" })>" }.filter {
             !other.contains($0)
@@ -120,7 +120,7 @@ struct CallParameters: Sendable {
         return DeleteRangeRequest(key: key, rangeEnd: end, prevKV: worker.happens(oneIn: 2))
     }
 
-    /// With a number or a value that the key has now, or one beside it.
+    /// A comparison with the key's current version, revision or value, or with one that is slightly off.
     func compare(_ worker: Worker, ofRange: Bool = true) -> Compare {
         let (key, end) = (ofRange && worker.happens(oneIn: 4) ? range(worker) : .key(Key(key(worker)))).bounds
         let (stored, offset) = (stored(key, worker), Int64(worker.pick([0, 0, 0, 1, -1])))

@@ -2,7 +2,7 @@ internal import EtcdAPI
 internal import Holdfast
 internal import Workloads
 
-/// The client of a call. Some calls go through one with the prefix of their workload.
+/// The client for one call. Some calls use a client that has the workload's prefix.
 struct ClientScope {
     let client: HoldfastClient
     let prefix: [UInt8]
@@ -10,7 +10,7 @@ struct ClientScope {
     /// - Parameter other: nil for the client of the worker.
     init(_ worker: Worker, mayUse prefix: String, of other: HoldfastClient? = nil) {
         let (plain, isUsed) = (other ?? worker.client, worker.happens(oneIn: 3))
-        // Prefixes add up.
+        // Nested prefixes are concatenated.
         let nested = plain.withPrefix(String(prefix.prefix(2))).withPrefix(String(prefix.dropFirst(2)))
         (client, self.prefix) = isUsed ? (nested, Array(prefix.utf8)) : (plain, [])
     }
@@ -30,7 +30,7 @@ struct ClientScope {
         return message
     }
 
-    /// A deletion has only its key and revision.
+    /// The event's key-value pair with the full key. A deletion has only its key and revision.
     func absolute(_ event: WatchEvent) -> EtcdAPI.KeyValue {
         if case .put(let written, _) = event { return absolute(written) }
         return EtcdAPI.KeyValue(key: prefix + event.key.bytes, modRevision: event.revision.number)

@@ -1,7 +1,8 @@
 internal import Coordination
 
 extension TopicCommand {
-    /// Whether the entry makes this change: it is the update, or below feature level 7 a retention with the limits that the update names.
+    /// Whether this command makes the update. Below feature level 7 the command is a complete retention, which must
+    /// have the limits that the update names.
     func makes(_ update: TopicUpdate, of topic: Topic) -> Bool {
         guard case .configure(topic, let whole) = self else { return self == .update(topic, update) }
         return zip(
@@ -12,7 +13,7 @@ extension TopicCommand {
 }
 
 extension Command {
-    /// The same for a quota.
+    /// Whether this command makes the update of a quota.
     func makes(_ update: QuotaUpdate) -> Bool {
         guard case .policy(.quota(let whole)) = self else { return self == .policy(.updateQuota(update)) }
         let named = [update.keys, update.bytes, update.writesPerSecond, update.watchers]

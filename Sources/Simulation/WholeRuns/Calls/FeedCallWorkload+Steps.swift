@@ -6,7 +6,8 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// Reads a feed step by step, and repeats each commit until it has a result. So one is the first request after each restore.
+/// Reads a feed step by step, and retries each commit until it has a result. So a commit is the first request after
+/// each restore.
 extension FeedCallWorkload {
     func read(_ reader: Reader, batchesPerCommit: Int) async throws {
         let (worker, window) = (reader.worker, reader.worker.beginWindow())
@@ -42,7 +43,7 @@ extension FeedCallWorkload {
     private func read(_ changes: FeedChanges, _ batchesPerCommit: Int, _ reader: Reader, _ window: Window) async throws
     {
         let (worker, scope) = (reader.worker, reader.scope)
-        // A commit of an earlier shift may have arrived meanwhile.
+        // A delayed commit of an earlier reader may have been applied meanwhile.
         var starts = Set(reader.positions(window).compactMap(\.self))
         var (events, commits) = ([WatchEvent](), 0)
         // Each batch is read with a new iterator.
@@ -93,12 +94,14 @@ extension FeedCallWorkload {
         checkCommit(through: revision, from: origin, reader, window)
     }
 
-    /// The commit is in the log. The cluster after a recovery has accepted it only if it has the changes up to there.
+    /// Checks that the commit is in the log, and that a recovered cluster accepted it only if it has all changes up to
+    /// `end`.
     private func checkCommit(through end: Int64, from origin: KeyVersions?, _ reader: Reader, _ window: Window) {
         reader.worker.expect(.derivedState, in: window, "a feed has committed \(end)") { _ in
             reader.positions(window).contains(end)
         }
-        // A restore that raises the revisions accepts it. The position then names the old history, so the copy is rebuilt.
+        // A restore that raises the revisions accepts the commit. The position then names the old history, so the copy
+        // is rebuilt.
         guard let keys = model.advance(reader.worker.client)?.keys, let old = origin, keys !== old,
             keys.first <= old.last,
             let stored = keys[FeedHistory.positionKey(of: reader.name), at: keys.last],

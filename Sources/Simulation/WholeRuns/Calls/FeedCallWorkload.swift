@@ -43,14 +43,14 @@ final class FeedCallWorkload: ModelWorkload {
             operations.put(scope.relative(FeedHistory.rebuildKey(of: name)), "")
         }
 
-        /// At each revision of the window.
+        /// The feed's stored position at each revision of the window.
         func positions(_ window: Window) -> [Int64?] {
             let (keys, key) = (window.history?.keys, FeedHistory.positionKey(of: name))
             return window.revisions.map { keys?[key, at: $0].flatMap { FeedPosition.revision(in: $0.value) } }
         }
     }
 
-    /// The keys of their positions begin with this.
+    /// The prefix of the keys that store the feeds' positions.
     static let positions = FeedPosition.prefix + Array("fed/".utf8)
     private static let sourceKeys = ["a", "a/", "a/b", "a0", "aa"].map { Array("fed/\($0)".utf8) }
     private static let shared = "shared"
@@ -58,7 +58,7 @@ final class FeedCallWorkload: ModelWorkload {
     let host: WorkloadHost
     let model: FeedHistory
     private let draw = CallParameters(prefix: "fed/")
-    /// With these for each change, a commit has room for only one, and revisions are divided.
+    /// Extra operations for each change, so that a commit has room for only one change, and revisions are split.
     private let extraOperations: Int
 
     init(_ host: WorkloadHost) {
@@ -67,7 +67,8 @@ final class FeedCallWorkload: ModelWorkload {
 
     func work(_ worker: Worker) async throws {
         let (own, shared) = (Reader(worker.name, worker), Reader(Self.shared, worker))
-        // A position that seldom moves is the same in a backup, so only the client can tell that a batch is lost.
+        // A position that seldom moves is the same in a backup, so only the client can detect that a restore has lost a
+        // batch.
         let batchesPerCommit = worker.pick([1, 2, 12])
         try await together([
             { try await worker.makeCalls(every: .seconds(1)) { try await self.write(shared) } },
@@ -113,7 +114,7 @@ final class FeedCallWorkload: ModelWorkload {
         }
     }
 
-    /// It ends only by a cancellation, or by an error of its closures.
+    /// Follows the feed. The call may end only by a cancellation, or by an error of its closures.
     private func follow(_ reader: Reader) async throws {
         let worker = reader.worker
         func interrupt(oneIn count: Int, _ cancelSoon: () -> Void) throws {
@@ -140,7 +141,7 @@ final class FeedCallWorkload: ModelWorkload {
         }
     }
 
-    /// The condition keeps a write that has timed out from replacing the copy later.
+    /// Replaces the whole copy. The transaction's condition keeps a write that has timed out from replacing it later.
     private func rebuild(from pages: KeyPages, _ reader: Reader) async throws {
         let (client, key) = (reader.scope.client, reader.scope.relative(FeedHistory.rebuildKey(of: reader.name)))
         let last = try await client.get(key).content?.modified ?? .init(0)

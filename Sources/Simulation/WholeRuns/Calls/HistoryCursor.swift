@@ -4,16 +4,16 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// Follows the model of a cluster over its recoveries, for checks that outlast them. Unchecked: a simulation has one thread.
+/// Follows the model of a cluster across restores and takeovers. Unchecked: a simulation has one thread.
 final class HistoryCursor: @unchecked Sendable {
-    /// The keys that the model has had, the current ones last.
+    /// The model's keys in each history so far, the current one last.
     private var known: [KeyVersions] = []
     private var checked: Int64 = 0
     private let host: WorkloadHost
 
     init(_ host: WorkloadHost) { self.host = host }
 
-    /// Passes each revision since the last call to `check`, which returns what is wrong with it.
+    /// Passes each revision since the last call to `check`, which returns a violation in it, if there is one.
     ///
     /// - Returns: the model; nil for a caller whose process was killed, because its findings would be lost.
     @discardableResult

@@ -6,9 +6,9 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// Writes that are repeated with their request IDs, and `outcome(of:)`.
+/// Writes that are retried with their request IDs, and `outcome(of:)`.
 extension KeyCallWorkload {
-    /// After a write that has failed with an unknown outcome.
+    /// Checks `outcome(of:)` after a write has failed with an unknown outcome.
     func checkOutcome(of error: HoldfastError, writing value: String, _ window: Window, _ worker: Worker) async throws {
         // A program stores the ID as text.
         guard let id = error.request.flatMap({ RequestID(description: $0.description) }), value.hasPrefix("<") else {
@@ -18,7 +18,7 @@ extension KeyCallWorkload {
         if outcome == .notApplied { draw.forbid(value) }
         worker.expect(.notApplied, in: window, "the outcome of \(id) is \(outcome)") { history in
             let written = window.revisions.dropFirst().filter { revision in
-                // A put that ignores the value writes it again.
+                // A put with `ignoreValue` stores the old value again, which is not a second execution.
                 history.keys.changes(at: revision).contains {
                     $0.current.value.starts(with: value.utf8) && $0.previous?.value != $0.current.value
                 }
@@ -29,7 +29,8 @@ extension KeyCallWorkload {
         }
     }
 
-    /// The cluster stores a long result without its keys and values. The client must read those again, as they were.
+    /// Retries a write. The cluster stores a long result without its keys and values, so the client must read them
+    /// again at the original revision.
     func repeatWrite(_ worker: Worker) async throws {
         let (client, window, name) = (worker.client, worker.beginWindow(), draw.mark())
         let (now, lifetime) = (Int64(Clocks.realtime() / 1_000_000_000), RequestID.lifetime.components.seconds)
@@ -102,7 +103,7 @@ extension KeyCallWorkload {
 }
 
 extension ResponseOp {
-    /// For each operation.
+    /// The key-value pairs that each operation returned.
     fileprivate var keysRead: [[EtcdAPI.KeyValue]] {
         switch response {
         case .range(let range): [range.kvs]
@@ -122,7 +123,8 @@ extension ResponseOp {
         }
     }
 
-    /// Each transaction of this workload has a read beside the nested ones, so none counts as the guard of another.
+    /// Whether the comparisons of the outer transaction failed. Here it always has a read besides its nested
+    /// transactions, so it is never just a guard for one of them.
     fileprivate var hasFailed: Bool {
         if case .txn(let transaction) = response { !transaction.succeeded } else { false }
     }

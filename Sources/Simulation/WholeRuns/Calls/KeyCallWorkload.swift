@@ -79,7 +79,7 @@ final class KeyCallWorkload: ModelWorkload {
         }
     }
 
-    /// The other checks take the bounds of a range from the library.
+    /// Checks the bounds of the library's ranges, on which the other checks rely.
     private func checkRanges(_ worker: Worker) {
         let keys = (0..<3).map { _ in Key((0...worker.draw(below: 2)).map { _ in worker.pick([0, 1, 254, 255]) }) }
         let (key, low, high) = (keys[0], min(keys[1], keys[2]), max(keys[1], keys[2]))

@@ -10,7 +10,7 @@ internal import Workloads
 final class LeftoverWorkload: ModelWorkload {
     private struct BodyFailure: Error {}
 
-    /// A release is repeated, and its entry may be on its way. This time without faults must be enough.
+    /// How long without faults the client gets to clean up: it retries a release, whose entry may be in flight.
     private static let cleaningTime = Duration.seconds(5)
     private let host: WorkloadHost
     private let lastName = Guarded(0)
@@ -56,7 +56,8 @@ final class LeftoverWorkload: ModelWorkload {
         }
     }
 
-    /// No lease expires in an outage. So a client revokes that of a lost session, as soon as it can write again.
+    /// No lease expires during an outage. So the client must revoke the lease of a lost session as soon as it can write
+    /// again.
     private func checkRevoked(_ lease: MVCC.LeaseID, _ worker: Worker) async throws {
         while (try? await worker.client.put("leftover", "")) == nil {
             try await worker.client.clock.sleep(for: .milliseconds(200))
@@ -69,7 +70,7 @@ final class LeftoverWorkload: ModelWorkload {
         }
     }
 
-    /// The clients meet at the same locks and elections. Streams have a name of their own.
+    /// Makes one call. All clients compete for the same locks and elections; streams use separate names.
     private func call(_ kind: Int, named name: String, in session: Session, _ worker: Worker) async throws {
         let (client, limit) = (worker.client, worker.pick([Duration.zero, .milliseconds(20), .milliseconds(300)]))
         let body: @Sendable () async throws -> Void = {

@@ -36,6 +36,6 @@ extension LibraryCallWorkload {
 }
 
 extension MVCC.KeyValue {
-    /// For the key of a topic's consumer.
+    /// The offset that the key of a topic's consumer stores.
     var consumerOffset: Int64 { value.prefix(8).reduce(0) { $0 << 8 | Int64($1) } }
 }

@@ -15,7 +15,7 @@ extension LibraryCallWorkload {
         worker.expect(in: window, "a wait at a barrier ends") { _ in window.lacks(Array("library-barrier".utf8)) }
     }
 
-    /// The listener gets each change once and in order, unless some were compacted.
+    /// Checks that a cache's listener gets each change once and in order, unless some were compacted.
     private func keepCache(of range: KeyRange, _ scope: ClientScope, _ window: Window, _ worker: Worker) async throws {
         let heard = Guarded<[EtcdAPI.KeyValue]>([])
         try await scope.client.withCache(of: scope.relative(range)) { event in

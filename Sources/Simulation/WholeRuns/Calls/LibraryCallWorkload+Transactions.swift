@@ -16,7 +16,7 @@ extension LibraryCallWorkload {
 
         var marks: String { writes.values.compactMap { $0?.string }.sorted().joined() }
 
-        /// Whether it is as if it had run alone, just after this revision.
+        /// Whether the attempt's reads and writes are the same as if it had run alone, just after this revision.
         func isSerial(at revision: Int64, _ keys: KeyVersions) -> Bool {
             let effects = writes.filter { $0.value != nil || keys[$0.key, at: revision] != nil }
             let changes = keys.changes(at: revision + 1).map {
@@ -73,7 +73,7 @@ extension LibraryCallWorkload {
         }
     }
 
-    /// Often it uses a key again that the attempt has written.
+    /// One random read or write, often of a key that the attempt has already written.
     private func step(_ attempt: inout Attempt, _ transaction: TransactionScope, _ scope: ClientScope, _ worker: Worker)
         async throws
     {
@@ -90,7 +90,7 @@ extension LibraryCallWorkload {
             let value = try await transaction.get(scope.relative(key))
             attempt.reads.append((.key(Key(key)), attempt.writes, value.map { [[key, $0.bytes]] } ?? []))
         case 5:
-            // Both may be the first read of the attempt.
+            // Two concurrent reads, each of which may be the attempt's first.
             let keys = [key, Array(draw.key(worker).utf8)]
             async let first = transaction.get(scope.relative(keys[0]))
             let second = try await transaction.get(scope.relative(keys[1]))

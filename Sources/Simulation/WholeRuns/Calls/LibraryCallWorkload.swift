@@ -10,7 +10,7 @@ internal import Workloads
 final class LibraryCallWorkload: ModelWorkload {
     private let host: WorkloadHost
     let draw = CallParameters(prefix: "library/", hasEmptyName: true)
-    /// The number of consumers that have a message left.
+    /// The number of consumers that have an uncommitted message.
     let uncommitted = Guarded(0)
 
     init(_ host: WorkloadHost) { self.host = host }
@@ -36,7 +36,7 @@ final class LibraryCallWorkload: ModelWorkload {
         switch worker.draw(below: 16) {
         case 0..<7: try await transact(worker)
         case 7..<10: try await compareAndSet(worker)
-        // The second addition meets a conflict.
+        // Two concurrent additions, so that one has a conflict.
         case 10..<12: try await together([{ try await self.count(worker) }, { try await self.count(worker) }])
         case 12: try await useFence(worker)
         case 13: try await writeInScopes(worker)
@@ -86,7 +86,7 @@ final class LibraryCallWorkload: ModelWorkload {
         }
     }
 
-    /// The limits differ, so the counter is sometimes outside of them.
+    /// Adds to a counter with varying limits, so its value is sometimes outside them.
     private func count(_ worker: Worker) async throws {
         let (key, amount, limits) = (
             "library-counter", worker.pick([-3, -2, -1, 1, 2, 3]), worker.pick([0...4, -1...2])

@@ -11,20 +11,20 @@ extension ModelWorkload {
 }
 
 extension ResponseChecker {
-    /// That of the run.
+    /// The checker of the current run.
     static var current: ResponseChecker { Instruments.current.observer as? ResponseChecker ?? ResponseChecker() }
 }
 
 extension Worker {
-    /// Call this before a request.
+    /// Starts the window of a request. Call this before you send the request.
     func beginWindow() -> Window { ResponseChecker.current.window(at: client.configuration.endpoints) }
 
-    /// Repeats a step whose errors the checker of responses judges.
+    /// Repeats a step, and ignores its errors: `ResponseChecker` checks those.
     func makeCalls(every time: Duration, _ step: () async throws -> Void) async throws {
         try await takeTurns(every: time, expecting: Set(HoldfastError.Kind.allCases), step)
     }
 
-    /// Nothing is known about a call during which its cluster was replaced.
+    /// Checks a condition against the model. Skipped if the cluster was replaced during the call.
     func expect(
         _ promise: Promise = .response, in window: Window, _ what: @autoclosure () -> String,
         _ holds: (CommittedHistory) -> Bool

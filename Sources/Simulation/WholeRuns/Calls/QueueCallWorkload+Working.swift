@@ -66,7 +66,7 @@ extension QueueCallWorkload {
         -> Bool
     {
         let isReleased = if case .released = attempt.ending?.kind { !attempt.isReplaced } else { false }
-        // In `workOnce` each attempt counts.
+        // With `workOnce`, a released item must count this attempt.
         if isReleased, attempt.ending?.kind != .released(attempts: Int64(attempt.item.attempt)) { return false }
         switch result {
         case .success(true): return attempt.isCompleted
@@ -74,7 +74,7 @@ extension QueueCallWorkload {
             guard isReleased, !attempt.isEvicted else {
                 return attempt.ending != nil && (attempt.ending?.kind != .completed || attempt.isUndecided)
             }
-            // The lease of the delay may have ended before its write.
+            // The lease for the retry delay may have ended before the write that uses it.
             let isDue =
                 attempt.delay == .zero || window.applied.contains { $0.outcome.result == .failure(.leaseNotFound) }
             return attempt.end?.error != nil && attempt.item.attempt < model.attemptsMax && isDue
@@ -116,7 +116,7 @@ extension QueueCallWorkload {
         worker.pick([nil, .zero, .zero, .seconds(1), .seconds(3)])
     }
 
-    /// Nil if the item is of a history that has ended.
+    /// Records the start of an attempt. Nil if the item is from before a restore or takeover.
     private func begin(_ item: QueueItem, delay: Duration?, _ program: Program) -> Attempt? {
         guard let keys = program.worker.beginWindow().history?.keys, item.token.number > keys.first,
             let mark = keys[QueueHistory.taken + item.id.utf8, at: item.token.number],
@@ -127,7 +127,7 @@ extension QueueCallWorkload {
             host.violate(.itemsOnce, "two closures have the mark \(mark.text)")
         }
         model.advance(program.worker.client)
-        // Another process may have checked the end of the mark before this one has run.
+        // Another process may have checked the deletion of the mark before this attempt was recorded.
         if attempt.ending == nil, keys[mark.key, at: keys.last] != mark { return nil }
         return attempt
     }
@@ -180,7 +180,8 @@ extension QueueCallWorkload {
         if worker.happens(oneIn: 3) { throw PlannedFailure(description: "failure of \(attempt.item.token.number)") }
     }
 
-    /// Deletes the mark. Then it goes on before the client can notice that, or waits for its cancellation.
+    /// Deletes the item's mark, as an operator may. Then either returns before the client can notice, or waits to be
+    /// cancelled.
     private func evict(_ attempt: Attempt, _ program: Program) async throws {
         attempt.isEvicted = true
         try await program.scope.client.delete(.key(program.key("q.taken/\(attempt.item.id)")))

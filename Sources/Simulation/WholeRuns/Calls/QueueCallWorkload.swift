@@ -81,7 +81,8 @@ final class QueueCallWorkload: ModelWorkload {
                 }
                 outcomes.append(nil)
             } catch let error as HoldfastError {
-                // The first call may have changed nothing, and the second has the same contents.
+                // The first call may have changed nothing, but the second has the same contents, so a mismatch is
+                // wrong.
                 if error.code == .requestMismatch, window.history != nil {
                     host.violate(.once, "a repeated addition of items fails: \(error)")
                 }
@@ -116,7 +117,8 @@ final class QueueCallWorkload: ModelWorkload {
         }
     }
 
-    /// As the Python client does. Each response has the keys of its revision.
+    /// Lists the queue through the member's API, as the Python client does. Each response must match the keys at its
+    /// revision.
     private func inspectAtMember(_ program: Program) async throws {
         let (worker, window) = (program.worker, program.worker.beginWindow())
         var request = QueuePageRequest()

@@ -7,7 +7,7 @@ internal import Workloads
 final class QueueHistory: @unchecked Sendable {
     /// What has ended an attempt in the store.
     enum Ending: Equatable {
-        /// Its lease has ended.
+        /// The worker's lease has ended.
         case expired
         case completed
         case failed(reason: [UInt8])
@@ -37,7 +37,8 @@ final class QueueHistory: @unchecked Sendable {
 
         init(_ item: QueueItem, delay: Duration) { (self.item, self.delay) = (item, delay) }
 
-        /// The completion leaves a newer item in the queue.
+        /// Whether the attempt was completed. If the item was replaced meanwhile, the completion leaves the newer item
+        /// in the queue.
         var isCompleted: Bool {
             ending?.kind == .completed || (isReplaced && mayComplete && ending?.kind == .released(attempts: 0))
         }
@@ -52,7 +53,7 @@ final class QueueHistory: @unchecked Sendable {
     private static let (retryMark, failedMark) = (Array("retry".utf8), Array("failed".utf8))
 
     let attemptsMax: Int
-    /// By the value of their marks.
+    /// The attempts, by the value of their marks.
     var attempts: [[UInt8]: Attempt] = [:]
     /// The values of the failed items that a client has tried to discard.
     var discarded: Set<[UInt8]> = []
@@ -77,7 +78,7 @@ final class QueueHistory: @unchecked Sendable {
             return key == Self.taken + id && !isValid ? (.ownAttempts, "takes \(id.text) without an attempt") : nil
         }
         if key == Self.items + id {
-            // Only a producer replaces an item, and not with one that has failed.
+            // Only a producer replaces an item, and never in a revision that marks an item as failed.
             let isValid =
                 change.kind == .delete
                 ? isChanged(Self.taken) : !changes.contains { $0.current.key.starts(with: Self.failed) }
@@ -135,7 +136,7 @@ final class QueueHistory: @unchecked Sendable {
         case .failed(let reason):
             return isLast && !attempt.isReplaced && error.map { $0 == reason || $0.prefix(40) == reason[...] } == true
         case .delayed(let milliseconds):
-            // No member of a simulation has a shortest TTL above two seconds.
+            // A member may raise a TTL to its minimum, which is at most 2 seconds in simulations.
             return error != nil && !isLast && attempt.delay > .zero
                 && (attempt.delay...max(attempt.delay, .seconds(2))).contains(.milliseconds(milliseconds))
         case .released: return end != nil || attempt.isEvicted || attempt.isCompleted

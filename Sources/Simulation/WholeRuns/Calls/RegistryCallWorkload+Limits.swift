@@ -4,7 +4,7 @@ internal import HoldfastAPI
 internal import Protobuf
 internal import Workloads
 
-/// Writes that meet several limits, or several tokens, at once.
+/// Writes that are subject to several limits, or carry several tokens, at once.
 extension RegistryCallWorkload {
     /// Keeps two nested prefixes near their quotas, with writes that add several keys or bytes.
     func fillQuota(_ worker: Worker) async throws {
@@ -30,7 +30,7 @@ extension RegistryCallWorkload {
         }
     }
 
-    /// As it is, as the second branch of another transaction, or attached to the command of a registry.
+    /// Sends the transaction directly, as the failure branch of another one, or attached to a registry command.
     private func send(_ transaction: TxnRequest, _ worker: Worker) async throws {
         switch worker.draw(below: 4) {
         case 0:
@@ -48,7 +48,7 @@ extension RegistryCallWorkload {
         }
     }
 
-    /// Each of up to three tokens is the newest or an older one, so a stale token may be in any place.
+    /// Writes with up to three tokens. Each is current or stale, so a stale token may be in any position.
     func write(withSomeOf known: [String], _ worker: Worker) async throws {
         let chosen = (0..<(known.isEmpty ? 0 : worker.pick([1, 2, 2, 3]))).compactMap { _ in
             FencingToken(worker.pick(known.suffix(worker.pick([1, 1, 8]))))

@@ -70,7 +70,8 @@ extension RegistryCallWorkload {
         }
     }
 
-    /// A list has each claim that exists during the whole call, and only claims that exist at some time.
+    /// Checks that a list has each claim that existed during the whole call, and only claims that existed at some time
+    /// during it.
     private func list(_ worker: Worker) async throws {
         let (namespace, prefix, owner) = (
             worker.pick(Self.namespaces), worker.pick(["", "", "ann"]), worker.pick([nil] + Self.owners)
@@ -99,7 +100,7 @@ extension RegistryCallWorkload {
 }
 
 extension CallParameters {
-    /// Mostly one that the owner of the value sends.
+    /// A random change of a claim, mostly in the name of its owner.
     func claimChange(in namespace: String, _ worker: Worker) -> ClaimChange {
         var change = ClaimChange()
         (change.namespace, change.value, change.owner) = (

@@ -68,7 +68,7 @@ extension RegistryCallWorkload {
         }
     }
 
-    /// One at an end of the topic, or just beyond it.
+    /// An offset at either end of the topic, or just beyond it.
     private func drawOffset(of topic: Holdfast.Topic, _ worker: Worker) async throws -> Int64 {
         let status = try await topic.status()
         return max(
@@ -76,7 +76,7 @@ extension RegistryCallWorkload {
             worker.pick([status.firstOffset, status.nextOffset, status.nextOffset - 3]) + worker.pick([-1, 0, 0, 1]))
     }
 
-    /// The checker of responses sees each stream alone. This checks that the library joins them without a gap or a repeat.
+    /// `ResponseChecker` sees each stream alone. This checks that the library joins them without a gap or a duplicate.
     func subscribe(_ worker: Worker) async throws {
         var starts: [String: Holdfast.Topic.Start] = [:]
         for name in Set([worker.pick(Self.topics), worker.pick(Self.topics)]).sorted() {

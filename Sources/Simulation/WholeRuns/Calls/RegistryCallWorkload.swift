@@ -17,7 +17,7 @@ final class RegistryCallWorkload: ModelWorkload {
 
     let host: WorkloadHost
     let draw = CallParameters(prefix: "attached/")
-    /// The last ones that were granted, most of which are stale.
+    /// The most recently granted tokens, most of which are stale.
     private let tokens = Guarded<[String]>([])
 
     init(_ host: WorkloadHost) { self.host = host }
@@ -46,7 +46,7 @@ final class RegistryCallWorkload: ModelWorkload {
         ])
     }
 
-    /// Mostly none.
+    /// An encoded transaction to attach to a command; mostly empty.
     func attached(_ worker: Worker) -> [UInt8] {
         worker.happens(oneIn: 4) ? draw.transaction(worker, depth: 1).encoded() : []
     }
@@ -153,7 +153,7 @@ final class RegistryCallWorkload: ModelWorkload {
                 "calls", table.memberNumber(owning: chosen), worker.happens(oneIn: 6)
             )
             guard request.member != 0 else { return }
-            // One is released although it may not be recalled, or belong to another member.
+            // Also releases one random partition, which may not be recalled, or may belong to another worker.
             let released =
                 table.numbers.filter { table[$0].isBeingRevoked && table.memberNumber(owning: $0) == request.member }
                 + [worker.draw(below: table.count)]
@@ -167,7 +167,7 @@ final class RegistryCallWorkload: ModelWorkload {
 }
 
 extension Window {
-    /// What the registries did with the commands that `isMeant`: a result, or nil for a rejection.
+    /// The results of the registry commands that match `isMeant`; nil for a rejection.
     func outputs(of isMeant: (RegistryCommand) -> Bool) -> [RegistryOutput?] {
         applied.compactMap { command, outcome in
             guard case .registry(let registry, _) = command, isMeant(registry) else { return nil }
@@ -175,7 +175,7 @@ extension Window {
         }
     }
 
-    /// The same for one change of a claim: the resulting claims.
+    /// The resulting claims of each command that makes this change; nil for a rejection.
     func claims(after change: ClaimChange) -> [[Coordination.Claim]?] {
         outputs { command in
             guard case .unique(.change(let steps)) = command, steps.count == 1 else { return false }

@@ -6,8 +6,9 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// Publishes to one topic in every way. Each process runs a consumer or a member of a group, which it stops and starts again at once,
-/// and a subscription that commits by hand. No position may pass a message that was not processed, also after a restore.
+/// Publishes to one topic in every way. Each process runs a consumer or a worker of a consumer group, which it stops
+/// and starts again at once, and a subscription that commits by hand. No position may pass a message that was not
+/// processed, also after a restore.
 final class TopicCallWorkload: ModelWorkload {
     private struct State {
         /// The payloads that the consumer or the group has processed.
@@ -37,7 +38,7 @@ final class TopicCallWorkload: ModelWorkload {
         return isGroup ? (0..<Self.partitions).map { "model-group/\($0)\(suffix)" } : ["reader"]
     }
 
-    /// In an upgrade the group is one of the earlier release, whenever its first member joins.
+    /// In an upgrade run, creates the group as the earlier release does, no matter when its first worker joins.
     func prepare(_ client: HoldfastClient) async throws {
         guard isGroup, !host.hasNewestLevel else { return }
         var settings = Holdfast.PartitionSettings(partitions: Self.partitions)
@@ -90,7 +91,7 @@ final class TopicCallWorkload: ModelWorkload {
         keys[stored.key(ofConsumer: Array(consumer.utf8)), at: revision ?? keys.last]?.consumerOffset ?? 0
     }
 
-    /// The place in ``consumers`` of the position that covers a message.
+    /// The index in ``consumers`` of the position that covers a message.
     private func owner(of payload: [UInt8], at offset: Int64) -> Int {
         guard isGroup, hasKey else { return Int(offset % Int64(consumers.count)) }
         var hash = StableHash()
@@ -113,7 +114,7 @@ final class TopicCallWorkload: ModelWorkload {
         return nil
     }
 
-    /// Call this before a message counts as processed.
+    /// Checks that no position has passed an unprocessed message. Call this before a message counts as processed.
     private func checkPositions(_ keys: KeyVersions) {
         for (place, consumer) in consumers.enumerated() {
             guard let offset = firstUnprocessed(of: place, before: position(of: consumer, keys), keys) else { continue }
@@ -192,7 +193,8 @@ final class TopicCallWorkload: ModelWorkload {
         }
     }
 
-    /// When the call ends, it has committed what it has processed, unless the client warns that it could not.
+    /// Runs the consumer. When the call ends, it must have committed what it has processed, unless the client warns
+    /// that it could not.
     private func consume(_ topic: Holdfast.Topic, _ warnings: Guarded<[[String: String]]>, _ worker: Worker)
         async throws
     {
@@ -228,7 +230,7 @@ final class TopicCallWorkload: ModelWorkload {
         throw failure
     }
 
-    /// Returns the place of the message's position.
+    /// Processes a message, and returns the index of its position in ``consumers``.
     private func process(_ message: Message, _ cancelSoon: () -> Void, _ window: Window, _ worker: Worker) async throws
         -> Int
     {
@@ -253,7 +255,7 @@ final class TopicCallWorkload: ModelWorkload {
         return place
     }
 
-    /// Continues at the stored position, and repeats each commit until it has a result.
+    /// Continues at the stored position, and retries each commit until it has a result.
     private func subscribe(to topic: Holdfast.Topic, _ worker: Worker) async throws {
         let (window, consumer) = (worker.beginWindow(), "by-hand-\(worker.name)")
         try await topic.withMessages(from: .consumer(consumer)) { messages in

@@ -47,12 +47,12 @@ final class WatchCallWorkload: ModelWorkload {
         }
         func findings() -> [String] { readers.value.sorted { $0.key < $1.key }.compactMap { $0.value(revision) } }
         guard !findings().isEmpty else { return nil }
-        // A watch has only now been asked for its progress.
+        // Gives the watches time to respond to the progress request that was just sent.
         try await client.clock.sleep(for: .seconds(1))
         return findings().first.map { (.goesOn, $0) }
     }
 
-    /// Now and then it compacts what a reader may not have yet.
+    /// Writes some keys, and now and then compacts revisions that a reader may not have yet.
     private func write(_ worker: Worker) async throws {
         let keys = Set((0..<worker.pick([1, 3, 6])).map { _ in draw.key(worker) }).sorted()
         let outcome = try await worker.client.transaction {
@@ -165,6 +165,6 @@ final class WatchCallWorkload: ModelWorkload {
 }
 
 extension WatchEvent {
-    /// Nil for a deletion.
+    /// The key-value pair of a put; nil for a deletion.
     var written: Holdfast.KeyValue? { if case .put(let written, _) = self { written } else { nil } }
 }

@@ -6,14 +6,15 @@ struct PlannedFailure: Error, CustomStringConvertible {
     var description = "planned failure"
 }
 
-/// What long-lived programs do with their calls.
+/// Helpers that repeat and cancel calls, as long-lived programs do.
 extension Worker {
-    /// Most are a few round trips.
+    /// Delays before a cancellation. Most last a few round trips.
     private static let timesToCancel: [Duration] = [
         .milliseconds(1), .milliseconds(4), .milliseconds(4), .milliseconds(15), .milliseconds(60), .milliseconds(400),
     ]
 
-    /// Runs `call` in a child task, which is cancelled a moment after the first call of `cancelSoon`. Returns what `call` makes of that.
+    /// Runs `call` in a child task, which is cancelled a moment after the first call of `cancelSoon`. Returns the
+    /// result of `call`.
     ///
     /// - Throws: ``HoldfastError/Code/cancelled`` in place of a `CancellationError` that this function has caused.
     func runCancellable<Success>(_ call: (_ cancelSoon: @escaping @Sendable () -> Void) async throws -> Success)
@@ -62,7 +63,7 @@ extension Worker {
         }
     }
 
-    /// Repeats a call that has timed out, or that ``mayCancel(_:)`` has cancelled.
+    /// Retries a call that has timed out, or that ``mayCancel(_:)`` has cancelled.
     func retryInOutage(_ call: () async throws -> Void) async throws {
         while true {
             do {
@@ -88,7 +89,7 @@ extension Worker {
 
 /// Unchecked: the closure runs once while its caller waits, and the result is read after that.
 private final class ChildCall<Success>: @unchecked Sendable {
-    /// Released when it has run, because the task may outlive the scope of the closure by a moment.
+    /// Set to nil after it has run, because the task may outlive the closure's scope by a moment.
     private var call: (() async throws -> Success)?
     private(set) var result: Result<Success, any Error> = .failure(CancellationError())
 

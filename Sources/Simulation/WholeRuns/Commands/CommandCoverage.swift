@@ -36,7 +36,7 @@ package enum CommandCoverage {
         return OperatorCommands.exceptions.merging(own) { $1 }
     }()
 
-    /// What the workloads and the operator say that they run.
+    /// The uses that the workloads and the operator declare.
     private static let declared = Set(
         CommandStep.all.flatMap(\.declared) + CommonSettings.declared + ProgramCommand.lines.flatMap(uses)
             + ErasureWorkload.lines.flatMap(uses)
@@ -85,7 +85,8 @@ package enum CommandCoverage {
     static var traceLineOfDeclarations: String { "declares \(traceLine(of: declared.sorted()))" }
 }
 
-/// The use for which a step was drawn. The run fails if the step ends without it, and without an error.
+/// The use (see ``CommandCoverage``) for which a step was drawn. The run fails if the step ends without an error and
+/// has not run that use.
 struct CommandGoal: Sendable {
     @TaskLocal static var current: CommandGoal?
 
@@ -96,7 +97,7 @@ struct CommandGoal: Sendable {
 
     var isOpen: Bool { !isSettled.value }
 
-    /// The step has run the use, or an error has ended it before.
+    /// Records that the step has run the use, or has ended early with an error.
     func settle() { isSettled.change { $0 = true } }
 
     /// Whether these words have the flag of the goal.

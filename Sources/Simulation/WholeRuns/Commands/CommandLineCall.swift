@@ -7,7 +7,7 @@ struct CommandLineCall: @unchecked Sendable {
         var code: Int32
         /// The standard output in the format `simple`; nil for any.
         var output: String?
-        /// Some of ``CommandOutput/values``, for the other formats.
+        /// Expected entries of ``CommandOutput/values``, for the other formats.
         var values: (CommandOutput.Format) -> [String: String] = { _ in [:] }
 
         static var failed: Self { Ending(code: 1, output: "") }
@@ -19,7 +19,7 @@ struct CommandLineCall: @unchecked Sendable {
         func admits(_ result: CommandOutput) -> Bool {
             guard result.code == code else { return false }
             guard result.format != .simple else { return output ?? result.output == result.output }
-            // What prints something in one format does so in all.
+            // A command that prints something in one format must print something in every format.
             let isMissing = result.output.isEmpty && output?.isEmpty == false
             return !isMissing && result.has(values(result.format))
         }
@@ -27,41 +27,41 @@ struct CommandLineCall: @unchecked Sendable {
 
     var arguments: [String]
     var input = ""
-    /// In about how many parts it arrives.
+    /// The approximate number of pieces in which the standard input arrives.
     var inputParts = 1
     /// What is typed at the prompt for the password of each user.
     var passwords: [String: String] = [:]
-    /// Nil for that of the client.
+    /// The user that runs the command; nil for the client's user.
     var user: HoldfastClient.Configuration.User?
     var programs: ScriptedPrograms?
     var isAtTerminal = false
-    /// One of them is drawn.
+    /// The output formats, of which one is drawn.
     var formats = CommandOutput.Format.common
-    /// The marks that it only compares with.
+    /// The markers that the command only compares with, and does not write.
     var compared: [String] = []
-    /// Whether its errors must say what has become of the data.
+    /// Whether the command writes, so that its errors must say whether the write was applied.
     var changesData = false
     /// Whether it prints each event on its own.
     var isStream = false
-    /// For a command that goes on: the reader of its output ends after this many lines.
+    /// For a command that does not end by itself: its output is closed after this many lines.
     var linesMax: (CommandOutput.Format) -> Int = { _ in .max }
-    /// For a command that says how far it has got.
+    /// Checks the progress that a command reports after an outage.
     var agreesAfterOutage: (CommandOutput) -> Bool = { _ in true }
-    /// All that agree with the model; nil if it cannot tell.
+    /// Returns all endings that agree with the model; nil if the model cannot decide.
     var endings: (Window, CommandOutput) -> [Ending]?
 
     init(_ arguments: [String], changesData: Bool = false, endings: @escaping (Window) -> [Ending]?) {
         (self.arguments, self.changesData, self.endings) = (arguments, changesData, { window, _ in endings(window) })
     }
 
-    /// For endings that depend on what it has printed.
+    /// For a command whose allowed endings depend on its output.
     init(
         _ arguments: [String], formats: [CommandOutput.Format], endings: @escaping (Window, CommandOutput) -> [Ending]?
     ) {
         (self.arguments, self.formats, self.endings) = (arguments, formats, endings)
     }
 
-    /// For a command that prints a response of etcd's API.
+    /// This call with all output formats, for a command that prints a response of etcd's API.
     var inAllFormats: Self {
         var call = self
         call.formats = CommandOutput.Format.allCases

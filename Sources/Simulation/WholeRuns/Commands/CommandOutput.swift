@@ -7,7 +7,7 @@ struct CommandOutput: Sendable {
     enum Format: String, CaseIterable {
         case simple, json, table, fields, protobuf
 
-        /// Those of a command that does not print a response of etcd's API.
+        /// The formats of a command that does not print a response of etcd's API.
         static let common: [Format] = [.simple, .json, .table]
     }
 
@@ -21,7 +21,8 @@ struct CommandOutput: Sendable {
 
     /// The error of the cluster with which the command has ended.
     var cause: HoldfastError?
-    /// Whether the command has put that error into other words, for example because it has made some of its writes.
+    /// Whether the command has wrapped that error in its own message, for example because it has made some of its
+    /// writes.
     var isCauseWrapped = false
 
     /// - Parameter isStream: whether it prints a JSON object for each event. Their paths begin with their number.
@@ -45,12 +46,12 @@ struct CommandOutput: Sendable {
         }
     }
 
-    /// The path of the element of a list that has this value in a member.
+    /// The path of the element of a list that has this value in this field.
     func element(of list: String, with name: String, _ value: String) -> String? {
         paths(of: list).first { values?[$0 + name] == value }
     }
 
-    /// A member of each element of a list.
+    /// One field of each element of a list.
     func column(_ name: String, of list: String) -> [String] { paths(of: list).compactMap { values?[$0 + name] } }
 
     func paths(of list: String) -> [String] {
@@ -120,7 +121,7 @@ struct CommandOutput: Sendable {
 extension [UInt8] {
     var string: String { String(decoding: self, as: UTF8.self) }
 
-    /// With padding.
+    /// The Base64 encoding, with padding.
     var base64: String {
         var text: [UInt8] = []
         withUnsafeBytes { Base64.standard.append($0, to: &text) }

@@ -3,7 +3,8 @@ internal import Holdfast
 internal import Workloads
 
 extension CommandScript {
-    /// The alarm is for an ID that no member has, like that of a move. So it stops nothing here.
+    /// Raises an alarm and clears it. The alarm is for an ID that no member has, like that of a migration, so it blocks
+    /// nothing.
     func disarm() async throws {
         guard workload.isDisarming.change({ !exchange(&$0, with: true) }) else { throw earlyEnd }
         defer { workload.isDisarming.change { $0 = false } }
@@ -14,7 +15,7 @@ extension CommandScript {
         try await send(.activate)
         try await run(CommandLineCall(["alarm", "disarm"], changesData: true) { _ in [.failed] })
         try await expect(["alarm", "list"], line: "memberID:\(id) alarm:CORRUPT ")
-        // The other alarms have causes.
+        // Alarms with other IDs are real, and must not be cleared.
         let ids = 1...UInt64(InspectionWorkload.operatorAlarmsMax)
         guard try await worker.client.alarms().allSatisfy({ $0.kind == .corrupt && ids.contains($0.member.number) })
         else {

@@ -80,7 +80,7 @@ extension CommandScript {
         return (Holdfast.LeaseID(response.lease), token)
     }
 
-    /// It fails below feature level 7.
+    /// Runs a command that breaks a lease. Below feature level 7 the command fails, and the script ends.
     private func expectBreak(_ arguments: [String], _ ending: CommandLineCall.Ending) async throws {
         var call = CommandLineCall(arguments, changesData: true) { _ in nil }
         call.endings = { _, result in result.cause?.lacksUpdates == true ? nil : [ending] }
@@ -91,7 +91,7 @@ extension CommandScript {
         window.history.flatMap { $0.lease(MVCC.LeaseID(lease.number), at: $0.now) } != nil
     }
 
-    /// The lease keeps its place, but its holder can neither write nor renew.
+    /// Checks that a broken lease keeps its entries, but that its holder can neither write nor renew.
     private func requireBroken(_ lease: Holdfast.LeaseID, _ token: FencingToken) async throws {
         require(exists(lease), "a break has ended the lease of a holder that has not confirmed it")
         try await run(

@@ -63,7 +63,7 @@ extension CommandScript {
         try await expect(["unique", "get", copy, "ann1"], .failed)
     }
 
-    /// Each flag changes which names the same file has.
+    /// Imports the same kind of file with different flags, each of which changes the names that are read.
     func importTable() async throws {
         typealias Case = (flags: [String], file: String, claims: [String], rejected: Int)
         let cases: [Case] = [
@@ -123,7 +123,8 @@ extension CommandScript {
         try await worker.client.revoke(lease)
     }
 
-    /// Numbers jump in a new history, so the second one is only higher. A request ID repeats its numbers.
+    /// Numbers jump after a restore, so the second one is only checked to be higher. A retry with the same request ID
+    /// gets the same numbers.
     func allocateNumbers() async throws {
         var next: UInt64 = 1
         for (count, flags) in [(worker.pick([1, 3] as [UInt64]), []), (2, ["--request-id", name])] {

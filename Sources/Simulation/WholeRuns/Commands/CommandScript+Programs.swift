@@ -124,7 +124,8 @@ extension CommandScript {
         }
     }
 
-    /// The only member gets all partitions. The program of the first fails once, and that of the last succeeds.
+    /// The only worker gets all partitions. The program for the first partition fails once, and that for the last
+    /// succeeds.
     func joinGroup() async throws {
         let group = worker.client.partitions(of: name)
         try await change(["partition", "configure", name, "--boundaries=g,p"])
@@ -206,7 +207,7 @@ extension CommandScript {
             guard case .registry(.hold(.take(let take)), _) = command else { return false }
             return take.names.contains { $0.bytes.string == name }
         }
-        // Below feature level 7 these are separate requests.
+        // Below feature level 7 the write and the release are separate requests.
         require(
             entries.allSatisfy { keys[$0, at: revision - 1] != nil && (!isTaken || keys[$0, at: revision] == nil) }
                 && (!isTaken || Set(tokens.map(\.number)).count == 1),
@@ -214,7 +215,7 @@ extension CommandScript {
         try await worker.client.delete(Key(name))
     }
 
-    /// The program never ends by itself.
+    /// Checks `--max-hold` with a program that never ends by itself.
     func limitHold() async throws {
         let (words, calm) = (worker.wants("elect") ? ["elect", name, "value"] : ["lock", name], Calm(worker))
         let runs = try await supervise(words + ["--max-hold=2s"], code: 1) { _ in nil }

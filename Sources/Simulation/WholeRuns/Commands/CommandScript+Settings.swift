@@ -134,7 +134,7 @@ extension CommandScript {
         }
     }
 
-    /// An address has one owner in any case, and a program can define its namespace at every start.
+    /// An email address has one owner however it is capitalised, and a program can define its namespace at every start.
     func claimAddress() async throws {
         for _ in 0..<2 { try await worker.client.uniqueNames(in: name).define(comparing: ["email"]) }
         try await change(["unique", "configure", name, "--steps=trim,email"])
@@ -154,7 +154,7 @@ extension CommandScript {
         try await listQuotas { $0.element(of: "", with: "user", name) == nil }
     }
 
-    /// The command reads one member's own state. Without a fault, that has a change within a second.
+    /// `quota list` reads one member's local state. Without a fault, a change is visible there within a second.
     private func listQuotas(until agrees: (CommandOutput) -> Bool) async throws {
         let (calm, call) = (Calm(worker), CommandLineCall(["quota", "list"], formats: [.json]) { _, _ in [.done()] })
         if agrees(try await run(call)) { return }
@@ -171,7 +171,7 @@ extension CommandScript {
             try await run(
                 CommandLineCall(["quota", verb, "prefix", name + "/"] + flags, changesData: true) { window in
                     let entries = window.applied.map(\.command).filter(isMeant)
-                    // Below feature level 7 the command merges with such a state.
+                    // Below feature level 7 the command merges its flags with that possibly stale state.
                     if entries.contains(where: { if case .policy(.quota) = $0 { true } else { false } }) {
                         isMerged.change { $0 = false }
                     }
@@ -217,7 +217,8 @@ extension CommandScript {
         let (prefix, keepsValues) = (name + "/", !worker.pickFlags([], ["--values"]).isEmpty)
         try await change(
             ["audit", "configure", prefix, "--keep=2h", "--size=90000"] + (keepsValues ? ["--values"] : []))
-        // The command would fill in the outer settings itself, which only members below feature level 7 need.
+        // Uses the API, because the command would copy the outer range's settings, which only members below feature
+        // level 7 need.
         var inner = AuditedRange()
         (inner.prefix, inner.kept, inner.bytes) = (Array("\(prefix)z/".utf8), 7, 1)
         if try await worker.client.ask(.upgradeStatus, UpgradeRequest()).featureLevel >= Feature.nestedAuditRanges.level

@@ -64,7 +64,7 @@ extension CommandScript {
         }
         seen.change { $0 = [] }
         try await run(CommandLineCall(["topic", "reset", name, name, "--to=\(first + 2)"]) { _ in [.done()] })
-        // It notices the reset at its next commit.
+        // The consumer notices the reset at its next commit.
         try await wait(for: "start again") {
             try await topic.publish([Value("a"), Value("b")])
             return seen.value.isSuperset(of: 2..<6)

@@ -5,7 +5,8 @@ internal import Workloads
 
 /// The commands for users, roles and authentication.
 extension CommandScript {
-    /// If the member accepts it, the command that adds the user next fails.
+    /// Checks that a password that is too long is rejected. If the member accepts it, the next command, which adds the
+    /// same user, fails.
     private func addWithLongPassword() async throws {
         do throws(HoldfastError) {
             try await worker.client.users.add(name, password: String(repeating: "é", count: 37))
@@ -110,7 +111,7 @@ extension CommandScript {
         guard try await workload.run(call, worker, since: window) == nil else { return nil }
         guard let errors = denial.value else { throw earlyEnd }
         let lines = errors.split(separator: "\n").filter { $0.hasPrefix("  holdfast ") }
-        // The command asks the cluster what is missing.
+        // The command needs a further request to find out which permissions are missing, and a fault can prevent that.
         guard !lines.isEmpty || calm.holds else { throw earlyEnd }
         return lines.map { $0.split(separator: " ").dropFirst().filter { $0 != "&&" }.map(String.init) }
     }
@@ -135,7 +136,7 @@ extension CommandScript {
         try await run(call)
     }
 
-    /// One member responds, which may be behind after a fault.
+    /// `member list` shows one member's state, which may be stale after a fault.
     func listMembers() async throws {
         let calm = Calm(worker)
         let before = try await worker.client.members()

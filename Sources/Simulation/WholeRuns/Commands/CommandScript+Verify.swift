@@ -6,7 +6,8 @@ internal import Simulation
 internal import Workloads
 
 extension CommandScript {
-    /// The index is at the feed's position or at a later revision, and may have planted differences.
+    /// Runs `feed verify` on a derived index, which is at the feed's position or later, and may have planted
+    /// differences.
     func verifyFeed() async throws {
         let (prefix, client) = (name + "/", worker.client)
         var index = ["a": "1", "b": "1", "c": "", "d": "1", "e": "1"]
@@ -31,7 +32,7 @@ extension CommandScript {
         var lines = index.sorted { $0.key < $1.key }.map {
             #"{"key": "\#(Array((prefix + $0.key).utf8).base64)", "value": "\#(Array($0.value.utf8).base64)"}"#
         }
-        // The exit code of a program must not pass for a difference.
+        // A failure of the program must not be reported as a difference.
         let fault = worker.pick(["", "", "", "", "", "order", "text", "exit"])
         if fault == "order" { lines.reverse() }
         if fault == "text" { lines.append("done") }

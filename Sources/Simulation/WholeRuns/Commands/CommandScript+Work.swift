@@ -17,7 +17,7 @@ extension CommandScript {
         let retries = worker.wants("queue retry") || (!worker.wants("queue discard") && worker.happens(oneIn: 2))
         try await change(["queue", "put", name], input: "a")
         try await queue.put("b")
-        // This ID is before those that Holdfast chooses.
+        // This ID sorts before those that Holdfast chooses.
         if own.isEmpty { try await queue.put("c") } else { try await worker.client.put(name + "/0", "c") }
         try await worker.client.withSession(timeToLive: .seconds(5)) { session in
             for _ in 0..<failed {
@@ -44,7 +44,7 @@ extension CommandScript {
         try await worker.client.delete(.prefix(name + "/"))
     }
 
-    /// A member joins a group whose moves all need approval. Its lease outlasts the run.
+    /// A worker joins a group whose moves all need approval. Its lease outlasts the run.
     func decidePlan() async throws {
         try await change(["partition", "configure", name, "--partitions=3", "--approval=everything"])
         var (request, member) = (JoinPartitionsRequest(), PartitionMemberMessage())
@@ -105,7 +105,7 @@ extension CommandScript {
         try await read(["feed", "list"]) { [name] in $0.element(of: "feeds.", with: "name", name) == nil }
     }
 
-    /// The name of the other service continues this one's.
+    /// Lists a service whose name is a prefix of another service's name.
     func listServices() async throws {
         for key in ["\(name)/a:1", "\(name)/b:2", "\(name)x/c:3"] { try await worker.client.put("services/" + key, "") }
         try await expect(

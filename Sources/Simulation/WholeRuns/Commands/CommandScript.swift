@@ -4,9 +4,10 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// Commands that follow each other, on things with a new name. No other client changes those, so each result is known in advance.
+/// A sequence of commands on objects with a new name. No other client changes these objects, so each result is known in
+/// advance.
 ///
-/// It throws at the first outage, after which that is no longer true.
+/// The script throws at the first outage, because results are uncertain after that.
 struct CommandScript: Sendable {
     let name: String
     let worker: Worker
@@ -49,7 +50,7 @@ struct CommandScript: Sendable {
         try await run(CommandLineCall(arguments) { _ in [ending] })
     }
 
-    /// Runs a read that must succeed, with JSON that agrees.
+    /// Runs a read that must succeed, and checks its JSON output with `agrees`.
     func read(_ arguments: [String], _ agrees: @escaping (CommandOutput) -> Bool) async throws {
         try await run(CommandLineCall(arguments, formats: [.json]) { agrees($1) ? [.done()] : [] })
     }

@@ -42,7 +42,7 @@ extension CommandWorkload {
                     }
                     .prefix(limit ?? .max).map(\.json)
                 }
-                // Its pages may be from different moments.
+                // The command's pages may be from different moments.
                 guard Set(lists).count == 1, !window.lacks(ClaimName.namespaceKey(Array(Self.namespace.utf8))) else {
                     return nil
                 }
@@ -66,7 +66,7 @@ extension CommandWorkload {
         }
     }
 
-    /// Each must end as the entry that it means.
+    /// A random administrative command. Its result must match that of the log entry that it should produce.
     func administer(_ worker: Worker) -> CommandLineCall {
         func call(_ arguments: [String], meaning expected: Command) -> CommandLineCall {
             call(arguments, where: { $0 == expected })

@@ -6,7 +6,8 @@ internal import Workloads
 
 /// The commands that ask each member, and those that use no cluster.
 extension CommandWorkload {
-    /// The exit code must say whether all members have succeeded. Without a fault most of them do.
+    /// A command that queries each member. Its exit code must say whether all of them succeeded. Without a fault most
+    /// do.
     func survey(_ worker: Worker) -> CommandLineCall {
         let (endpoints, calm) = (worker.client.configuration.endpoints, Calm(worker))
         let (isWhole, revision) = (worker.happens(oneIn: 2), worker.pick([nil, worker.drawRevision()]))
@@ -63,14 +64,15 @@ extension CommandWorkload {
         worker.happens(oneIn: 2) ? check(worker) : worker.happens(oneIn: 2) ? checkAsMirror(worker) : top(worker)
     }
 
-    /// A cluster that serves clients must never pass as a mirror without erased data.
+    /// `check --mirror` must fail for a cluster that serves clients, and never report it as a mirror without erased
+    /// data.
     private func checkAsMirror(_ worker: Worker) -> CommandLineCall {
         let own = worker.client.configuration.endpoints.joined(separator: ",")
         return CommandLineCall(["check", "--mirror=\(own)"], formats: [.json]) { _, _ in [1, 2].map { .init(code: $0) }
         }
     }
 
-    /// `check` must not overlook a member that does not run, and must not blame one in a healthy cluster.
+    /// `check` must report a member that does not run, and must report none in a healthy cluster.
     fileprivate func check(_ worker: Worker) -> CommandLineCall {
         let (calm, host, stopped) = (Calm(worker), worker.host, worker.host.stoppedMembers)
         return CommandLineCall(["check"], formats: [.json]) { window, result in
@@ -90,7 +92,7 @@ extension CommandWorkload {
         }
     }
 
-    /// At a terminal it draws the screen again and again, unless it has `--once`.
+    /// At a terminal, `top` redraws the screen continuously, unless it has `--once`.
     private func top(_ worker: Worker) -> CommandLineCall {
         let (isOnce, members) = (worker.happens(oneIn: 2), worker.client.configuration.endpoints.count)
         var call = CommandLineCall(["top"] + (isOnce ? ["--once"] : []), formats: [.simple, .json]) { _, result in
@@ -117,7 +119,7 @@ extension CommandWorkload {
     }
 }
 
-/// Runs only `check`, so often that it meets the moments after a member has stopped.
+/// Runs only `check`, often enough to hit the moments just after a member has stopped.
 struct CheckWorkload: ModelWorkload {
     private let commands: CommandWorkload
 

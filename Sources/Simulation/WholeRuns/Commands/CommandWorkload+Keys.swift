@@ -58,7 +58,7 @@ extension CommandWorkload {
             adding: worker.pick([[], [], ["--range"]]))
     }
 
-    /// These keys are behind those of ``CommandScript/followFeed()``.
+    /// Deletes an open-ended range. Its keys sort after those of ``CommandScript/followFeed()``.
     func deleteLastKeys(_ worker: Worker) async throws {
         for name in ["x", "y", "z"] { try await worker.client.put(Self.lastKeys + name, "") }
         let request = DeleteRangeRequest(key: Array("\(Self.lastKeys)y".utf8), rangeEnd: [0], prevKV: true)

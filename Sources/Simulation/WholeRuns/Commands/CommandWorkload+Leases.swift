@@ -16,7 +16,7 @@ extension CommandWorkload {
         case 0..<3: return grantLease(worker)
         case 3:
             return CommandLineCall(["lease", "revoke", id], changesData: true) { window in
-                // These leases have no holds.
+                // These leases hold no locks, so even a break revokes them at once.
                 window.applied.filter { $0.command == .breakLease(lease) || $0.command == .revokeLease(lease) }.map {
                     $0.outcome.result == .success(.revokeLease) ? .done("lease \(id) revoked\n") : .failed
                 }

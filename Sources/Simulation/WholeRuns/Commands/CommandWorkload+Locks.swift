@@ -80,7 +80,7 @@ extension CommandWorkload {
         try await run(call, worker)
     }
 
-    /// The lock would stay held, so only its holder can clear it.
+    /// `lock --clear` on a held lock must succeed only for its holder.
     private func clear(beside holder: HeldLock, _ worker: Worker) async throws {
         let isOwn = worker.happens(oneIn: 3)
         let call = CommandLineCall(["lock", holder.name, "--clear"], changesData: true) { window in
@@ -115,7 +115,7 @@ extension CommandWorkload {
         try await run(call, worker)
     }
 
-    /// The clients meet at one election. The command resigns when its output is closed.
+    /// All clients compete in one election. The command resigns when its output is closed.
     func elect(_ worker: Worker) async throws {
         let (name, value) = ("commands-election", draw.mark())
         func leaders(_ window: Window) -> [MVCC.KeyValue?] {
@@ -131,7 +131,7 @@ extension CommandWorkload {
         }
         if worker.pickFlags(["--ttl"], ["--observe"]) == ["--observe"] {
             call = CommandLineCall(["elect", name, "--observe"], formats: [.json]) { window, _ in
-                // Nobody leads while the cluster waits for former holders.
+                // An election has no winner while the cluster waits for former holders.
                 let waits = window.revisions.contains { window.history?.isRecovering(at: $0) == true }
                 return (leaders(window) + (waits ? [nil] : [])).map {
                     .done(json: ["leader.value": $0?.value.base64 ?? "", "leader.token": "\($0?.created.number ?? 0)"])
@@ -144,7 +144,7 @@ extension CommandWorkload {
 }
 
 extension FencedLockCommand {
-    /// Below feature level 7 a command sends Acquire.
+    /// The request as a `LockTake`. Below feature level 7 a command sends Acquire instead.
     fileprivate var asTake: LockTake? {
         if case .take(let take) = self { return take }
         guard case .acquire(let request) = self else { return nil }
@@ -155,6 +155,6 @@ extension FencedLockCommand {
 }
 
 extension HeldLock {
-    /// That of its entry.
+    /// The key of the lock's entry.
     fileprivate var key: [UInt8] { FencedLockQueue(Array(name.utf8))?.key(of: token.number) ?? [] }
 }

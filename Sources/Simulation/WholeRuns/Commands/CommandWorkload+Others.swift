@@ -9,7 +9,7 @@ internal import Server
 internal import Simulation
 internal import Workloads
 
-/// Commands that go on, or that belong together.
+/// Long-running commands, and sequences of related commands.
 extension CommandWorkload {
     /// Starts at a change that has happened, and reads as far as the model knows.
     func watch(_ worker: Worker) async throws {

@@ -59,7 +59,7 @@ extension CommandWorkload {
         }
     }
 
-    /// The topic mostly exists.
+    /// Runs a command on a topic, which it mostly creates first.
     func useTopic(_ worker: Worker) async throws {
         let key = Coordination.Topic(Array("commands-\(worker.name)".utf8))?.recordKey ?? []
         if worker.beginWindow().lacks(key), !worker.happens(oneIn: 4) {
@@ -149,7 +149,7 @@ extension CommandWorkload {
             else { return nil }
             let messages = stored.map { TopicMessage($0, of: topic) }
             let from = Int64(start[1]) ?? (start[0] == "--consumer" ? position : nil) ?? messages[0].offset
-            // Offsets jump in a new history.
+            // Offsets jump after a restore or takeover.
             guard from >= messages[0].offset else { return keys.first > 1 ? nil : [.failed] }
             guard from <= TopicMessage(newest, of: topic).offset + 1 else { return [.failed] }
             let printed = messages.filter { $0.offset >= from }.prefix(limit ?? .max)

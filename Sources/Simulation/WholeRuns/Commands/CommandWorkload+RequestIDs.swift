@@ -7,7 +7,8 @@ internal import Workloads
 
 /// Every command that takes `--request-id`.
 extension CommandWorkload {
-    /// A repeated write prints the first result, although the data has changed. `outcome` says what has happened.
+    /// A retried write prints the first result, even if the data has changed since. `outcome` reports whether it was
+    /// applied.
     func repeatWrite(_ worker: Worker) async throws {
         let (id, window) = ("command-" + draw.mark().filter(\.isNumber), worker.beginWindow())
         let paths = ["put", "del", "cas", "txn", "topic publish", "unique claim"]

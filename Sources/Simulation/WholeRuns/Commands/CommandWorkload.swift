@@ -8,7 +8,7 @@ internal import Workloads
 
 /// K10: runs commands of `holdfast` as short-lived clients, and compares their output and exit code with the model.
 final class CommandWorkload: ModelWorkload {
-    /// The codes of errors that the checker of responses judges.
+    /// The error codes that `ResponseChecker` checks, and that count as an outage here.
     private static let outages: Set<HoldfastError.Code> = [
         .timedOut, .unavailable, .resourceExhausted, .cancelled, .sessionExpired, .requestForgotten, .applied,
         .permissionDenied, .unsupported,
@@ -135,7 +135,7 @@ final class CommandWorkload: ModelWorkload {
                     return line
                 }
             })
-        // A pipe ends its parts anywhere.
+        // A pipe may split the input anywhere.
         let partBytes = 1 + call.input.utf8.count / call.inputParts
         if call.inputParts > 1 {
             console.readArrived = {

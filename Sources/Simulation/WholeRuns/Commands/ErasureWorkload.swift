@@ -7,8 +7,8 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// D4: stores markers in all tables, deletes them and erases. They are in no snapshot then, what is alive is unchanged,
-/// and a repeated request is not executed.
+/// D4: stores markers in all tables, deletes them and runs an erasure. Afterwards no snapshot has a marker, live data
+/// is unchanged, and a retried request is not executed again.
 final class ErasureWorkload: ModelWorkload {
     static let needsRoot = true
     static let lines = [["compaction", "--physical", "--audit"], ["topic", "erase"]]
@@ -71,7 +71,7 @@ final class ErasureWorkload: ModelWorkload {
         try await client.put(audited + "kept", name + "current")
         try await client.delete(.key(Key(audited + "old-key")))
         try await client.put(key, name + "value")
-        // Its stored result has the key and the value.
+        // The stored result of this request contains the key and the value.
         let (deletion, id) = (DeleteRangeRequest(key: Array(key.utf8), prevKV: true), RequestID(name + "id"))
         let revision = try await client.change(.kvDeleteRange, deletion, id: id).header?.revision ?? 0
         if script.worker.happens(oneIn: 2) { try await client.compact(to: Holdfast.Revision(revision)) }

@@ -3,7 +3,7 @@ internal import EtcdAPI
 /// How keys and values are written in arguments, and in the format `simple`.
 enum Notation {
     case text, hex, base64
-    /// Only for the output.
+    /// Used only in the output.
     case escapes
 
     var flags: [String] { self == .text ? [] : [self == .escapes ? "--print-hex" : "--\(self)"] }
@@ -36,7 +36,7 @@ extension ResponseOp {
         }
     }
 
-    /// - Parameter revision: that of the store after a write.
+    /// - Parameter revision: the store's revision after a write.
     func values(in format: CommandOutput.Format, for request: RequestOp, at revision: Int64) -> [String: String] {
         let isRead = if case .range = response { true } else { false }
         return switch format {

@@ -22,7 +22,7 @@ final class ScriptedPrograms: ProgramLauncher {
 
         func number(_ name: String) -> Int64 { Int64(self[name]) ?? -1 }
 
-        /// The last one in `HOLDFAST_FENCE`.
+        /// The last token in `HOLDFAST_FENCE`.
         var token: Int64? { self["FENCE"].split(separator: " ").last.flatMap { FencingToken(String($0)) }?.number }
     }
 
@@ -40,7 +40,7 @@ final class ScriptedPrograms: ProgramLauncher {
 
         func output() -> [UInt8] { capturesOutput ? ScriptedPrograms.output : [] }
 
-        /// The pieces end anywhere.
+        /// Returns the output in pieces of varying length.
         func output(at offset: Int, atMost count: Int) -> [UInt8] {
             Array(listing.dropFirst(offset).prefix(min(count, 1 + offset % 97)))
         }

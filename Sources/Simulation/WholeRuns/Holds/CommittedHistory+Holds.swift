@@ -4,7 +4,7 @@ internal import MVCC
 internal import ResponseChecks
 internal import Simulation
 
-/// What the checks of locks, elections and sessions ask.
+/// Queries for the checks of locks, elections and sessions.
 extension CommittedHistory {
     func has(_ lease: Holdfast.LeaseID) -> Bool { self.lease(MVCC.LeaseID(lease.number), at: now) != nil }
 
@@ -49,17 +49,17 @@ extension CommittedHistory {
 
     func isRecovering(at revision: Int64) -> Bool { keys[Recovery.key, at: revision] != nil }
 
-    /// The request that made the entries with this token; nil for those of the calls of older clusters.
+    /// The request that made the entries with this token; nil if a call of an older feature level made them.
     func take(of token: Int64) -> LockTake? {
         if case .registry(.hold(.take(let take)), _)? = moment(making: token)?.command { take } else { nil }
     }
 
     /// Whether the oldest candidate has to wait at this moment, because former holders may still be working.
     ///
-    /// - Parameter ifUncertain: the result for a delay that the time of day may have ended.
+    /// - Parameter ifUncertain: the result for a delay that wall-clock time may have ended.
     func isDelayed(election name: String, at moment: Int, ifUncertain: Bool) -> Bool {
         let revision = moments[moment].revision
-        // A leader with a delay keeps its place, although its key is deleted, until it resigns.
+        // A winner with a lock delay keeps its place until it resigns, even if its key is deleted.
         let prefix = SystemKeyspace.prefix + Array("candidate/\(name)\0".utf8)
         let oldest = leader(of: name, at: revision)?.token ?? .max
         let isBehindDeleted = keys.list(.prefix(prefix), at: revision).map(\.created.number).contains { token in
@@ -69,7 +69,7 @@ extension CommittedHistory {
             || isDelayed(lock: HoldRequest.lock(ofElection: name), at: moment) ?? ifUncertain
     }
 
-    /// Whether a read may report this leader.
+    /// Whether a read may report this winner of the election.
     func hasLeader(_ leader: Leader?, of name: String, in window: Range<Int>) -> Bool {
         window.reversed().contains { moment in
             let oldest = self.leader(of: name, at: moments[moment].revision)
@@ -91,14 +91,14 @@ extension CommittedHistory {
         isDelayed(lock: name, at: moment) != true && entries(ofLock: name, at: moments[moment].revision).isEmpty
     }
 
-    /// Nil if the time of day may have ended it.
+    /// Whether the lock has a delay; nil if wall-clock time may have ended it.
     private func isDelayed(lock name: String, at moment: Int) -> Bool? {
         let state = moments[moment]
         // The value begins with the latest end of all delays.
         let delays = keys[FencedLockQueue.delays + Array(name.utf8), at: state.revision]
         let end = (delays?.value ?? []).prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
         guard end > state.time else { return false }
-        // A time that a holder has asked for also ends by the time of day.
+        // A minimum hold time also ends by wall-clock time.
         let isRedated = moments[...moment].reversed().prefix { $0.revision >= delays?.modified.number ?? .max }
             .contains { if case .timeOfDay? = $0.command { true } else { false } }
         return isRedated ? nil : true
@@ -106,7 +106,7 @@ extension CommittedHistory {
 }
 
 extension FencedLockCommand {
-    /// What it asks of each lock whose queue it enters.
+    /// The command's request to each lock whose queue it enters.
     var requests: [FencedLockRequest] {
         if case .acquire(let request) = self { return [request] }
         guard case .take(let take) = self else { return [] }

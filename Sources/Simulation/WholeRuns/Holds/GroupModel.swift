@@ -20,7 +20,7 @@ struct GroupModel {
     }
 
     struct Place {
-        /// 0 for none, and for a member that has left.
+        /// The owning worker; 0 if there is none, or if it has left.
         var owner: Int64
         var next: Int64
         var epoch: Int64
@@ -67,13 +67,14 @@ struct GroupModel {
         }
     }
 
-    /// Nil for a number that a merge has left unused.
+    /// The partition's key range; nil for a number that a merge has left unused.
     func range(of number: Int) -> (base: Int, start: [UInt8], end: [UInt8])? {
         guard let shape = places[number].shape else { return (number, [], []) }
         return shape.isUnused ? nil : (Int(shape.base), shape.start, shape.end)
     }
 
-    /// Consumers route keys only if the group has recorded their key. Those of 0.3.0 name their topic in the note and their metadata.
+    /// Whether the group routes keys. A consumer group does so only if it has recorded its key. Consumers of 0.3.0 are
+    /// recognised by the topic's name in the note or their metadata.
     private var routesKeys: Bool {
         settings.consumers.map { !$0.key.isEmpty }
             ?? ([settings.note] + members.values.map(\.record.metadata)).allSatisfy {
@@ -96,9 +97,9 @@ struct GroupModel {
             && shown.end?.bytes == (range.end.isEmpty ? nil : range.end)
     }
 
-    /// What the table shows otherwise.
+    /// How the client's table differs from the model; nil if it does not.
     ///
-    /// - Parameter key: is looked up in both.
+    /// - Parameter key: a key to look up in both.
     func difference(of table: PartitionTable, _ key: Key) -> String? {
         let expected = members.sorted { $0.key < $1.key }.map(\.value.shown)
         let found = table.members.map {

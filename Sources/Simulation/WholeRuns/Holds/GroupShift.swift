@@ -18,10 +18,10 @@ final class GroupShift: Sendable {
     private let observed: ObservedClient
     /// Nil for ``PartitionGroup/join(as:timeToLive:rejoinWithin:grace:_:)``, which has sessions of its own.
     private let session: Session?
-    /// Nothing is checked once the cluster has been replaced since then.
+    /// The start of the call. Nothing is checked if the cluster has been replaced since then.
     private let origin: ObservedClient.Start
     private let start: ObservedClient.Start
-    /// Its metadata is that of no other shift.
+    /// The worker. Its metadata is unique to this call.
     private let member: Holdfast.PartitionMember
     private let rejoinTime: Duration
     private let stages = Guarded<[Grant: Stage]>([:])
@@ -97,11 +97,11 @@ final class GroupShift: Sendable {
         // A cluster that was rebuilt lacks the group.
         if error.code == .notFound, model(at: start.window.revisions.lowerBound, history) == nil { return true }
         guard let session else { return error.isOfCluster && !error.isPassing && !observed.isUndisturbed(since: start) }
-        // A member that has lost its lease is rejected in several ways.
+        // A worker that has lost its lease can be rejected with several errors.
         if error.kind == .lost || error.kind == .notFound || error.code == .notOwner {
             return isEvicted || session.remaining == .zero || !history.has(session.lease)
         }
-        // An earlier process had the name, and its TTL is longer.
+        // An earlier process still has the worker's name, with a longer TTL.
         if error.code == .taken { return observed.host.now - start.time >= session.timeToLive * 0.96 }
         return observed.isExcused(error, since: start)
     }
@@ -127,9 +127,9 @@ final class GroupShift: Sendable {
         return hadWork == true ? "\(member) has not kept its partitions for a restart" : nil
     }
 
-    /// What the member has yet to do.
+    /// Work that the worker should have started or stopped by now, and has not.
     private func findingAboutWork(_ history: CommittedHistory) -> String? {
-        // Its table may come on a connection that is dead.
+        // The worker may still be waiting for its table on a dead connection.
         guard let calm = observed.host.calmSince, calm < start.time || calm + .seconds(13) < observed.host.now,
             let model = model(history)
         else { return nil }

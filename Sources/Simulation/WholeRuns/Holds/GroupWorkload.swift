@@ -11,9 +11,9 @@ internal import Workloads
 final class GroupWorkload: ModelWorkload {
     static let group = "holds"
     static let count = 4
-    /// It has no members, so all its settings can change.
+    /// A group without workers, so that all its settings can change.
     static let emptyGroup = "holds-empty"
-    /// The metadata of the members that the workload has tried to remove.
+    /// The metadata of the workers that the workload has tried to remove.
     let evictions = Guarded<Set<[UInt8]>>([])
     private let running = Guarded(0)
 
@@ -48,7 +48,7 @@ final class GroupWorkload: ModelWorkload {
         }
     }
 
-    /// Also those of other workloads, which split partitions or are removed.
+    /// A random group, including those of other workloads, which split partitions or are removed.
     private func drawGroup(_ worker: Worker) -> String {
         let others = worker.beginWindow().history.map { names(at: $0.keys.last, $0) } ?? []
         return worker.pick([Self.group, Self.group] + others)
@@ -76,7 +76,7 @@ final class GroupWorkload: ModelWorkload {
             let (name, start) = (drawGroup(observed.worker), observed.start())
             try? await observed.worker.cancel(after: .seconds(3)) { [self] in
                 try await observed.client.partitions(of: name).withTables { tables in
-                    // A second loop goes on with the table at which the first has ended.
+                    // A second loop over the same sequence continues where the first has ended.
                     for length in [2, 12] {
                         for try await table in tables.prefix(length) { check(table, of: name, observed, since: start) }
                     }
@@ -113,7 +113,7 @@ final class GroupWorkload: ModelWorkload {
         }
     }
 
-    /// Removes a member, or ends its lease.
+    /// Removes a worker from the group, or ends its lease.
     private func evict(_ worker: Worker) async throws {
         let members = worker.beginWindow().history.flatMap { GroupModel(Self.group, at: $0.keys.last, $0) }?.members
         guard let members, !members.isEmpty else { return }
@@ -125,7 +125,7 @@ final class GroupWorkload: ModelWorkload {
         _ = try await worker.client.change(.partitionsRelease, request)
     }
 
-    /// The model of the group with members in each state since the start.
+    /// The states since the start of the group that has workers.
     private func states(since start: ObservedClient.Start, _ history: CommittedHistory) -> [GroupModel] {
         history.states(of: GroupModel.prefix(of: Self.group), in: start.window.revisions)
             .compactMap { GroupModel(Self.group, at: $0, history) }

@@ -7,7 +7,7 @@ enum ClaimIndexes {
     /// What follows the root in the keys of claims, blocks and their indexes.
     static let kinds = ["c/", "o/", "k/", "b/", "d/"]
 
-    /// Returns what is wrong.
+    /// Returns a violation, if there is one.
     static func check(_ keys: KeyVersions) -> String? {
         func list(_ kind: String) -> [KeyValue] { keys.kept(.prefix(root + kind.utf8), at: keys.last) }
         let claims = list("c/").compactMap(Claim.init)
@@ -25,7 +25,8 @@ enum ClaimIndexes {
             let name = ClaimName(namespace, Array(rest.dropFirst(namespace.count + 1)))
             if until != 0 { expected[dueKey(name, "b", until)] = LeaseID.none }
         }
-        // The end of a lease can only put keys. So if it extends a block, the key of the earlier end stays until that time.
+        // A lease expiry cannot delete index keys. If it extends a block, the key for the old end time stays until
+        // then.
         let due = list("d/").filter {
             expected[$0.key] != nil
                 || $0.key.dropFirst(root.count + 2).drop { $0 != UInt8(ascii: "/") }.starts(with: "/c".utf8)

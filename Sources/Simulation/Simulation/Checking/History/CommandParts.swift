@@ -1,7 +1,7 @@
 package import Coordination
 internal import MVCC
 
-/// A command without what precedes it in the log.
+/// A command, separated from the user and the conditions that wrap it in the log.
 struct CommandParts {
     private(set) var user = UserName("")
     private(set) var conditions = Conditions()
@@ -22,7 +22,7 @@ extension Outcome {
 
     var isOverQuota: Bool { rejection?.isOverQuota == true }
 
-    /// Whether the request ID decided it: by a stored result, or because the ID cannot be used.
+    /// Whether the request ID decided the outcome: a stored result was returned, or the ID was rejected.
     var isDecidedByID: Bool {
         switch rejection?.code {
         case .operationMismatch, .operationForgotten, .operationAbandoned: true

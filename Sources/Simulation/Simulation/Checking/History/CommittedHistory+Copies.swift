@@ -1,12 +1,12 @@
 package import Coordination
 package import MVCC
 
-/// D1: a recovered state is compared as a whole with its source.
+/// D1: compares the whole state of a backup or a recovered cluster with its source.
 extension CommittedHistory {
-    /// What is wrong with the state of a backup of this cluster.
+    /// How the state of a backup differs from this cluster's; nil if it does not.
     package func difference(ofBackup state: CoordinationState) -> String? {
         let revision = state.revision.number
-        // A backup from before the first revision of a history.
+        // The model does not know states before its first revision.
         guard revision >= keys.first else { return nil }
         guard revision <= keys.last else { return "has revision \(revision), which the cluster has not reached" }
         let leased = Set(state.leases.byDeadline.map(\.id))
@@ -16,7 +16,7 @@ extension CommittedHistory {
             ?? difference(ofQuotas: Set(state.quotas.quotas))
     }
 
-    /// What is wrong with the first state of a history that goes on from a revision of this one.
+    /// How the first state of a recovered cluster differs from this cluster's state at `revision`; nil if it does not.
     package func difference(ofSuccessor other: CommittedHistory, from revision: Int64) -> String? {
         guard revision >= keys.first else { return nil }
         let kept = other.leases(at: other.firstMoment)
@@ -35,17 +35,18 @@ extension CommittedHistory {
             ?? (keepsLeases ? nil : missingRecovery(in: other, after: revision))
     }
 
-    /// Whether it is the lease of a key with a TTL.
+    /// Whether the lease belongs to a key with a TTL.
     package func isOfKey(_ id: LeaseID, at revision: Int64) -> Bool {
         moments(at: revision).contains { lease(id, at: $0)?.endsWithKeys == true }
     }
 
-    /// A key with a TTL does not expire earlier in a successor, by the time that it had left at the end of the revision.
+    /// Checks that each key with a TTL has at least as much time left in the recovered cluster as it had at the end of
+    /// `revision`.
     ///
-    /// - Parameter gainMax: by how many nanoseconds it may expire later, by the time at the start of the revision.
+    /// - Parameter gainMax: how many nanoseconds more it may have than at the start of `revision`.
     package func difference(ofTimesLeft other: CommittedHistory, from revision: Int64, gainMax: Int = .max) -> String? {
         let (span, start) = (moments(at: revision), other.moments[other.firstMoment].time)
-        // Cluster time is up to a second ahead of the last entry, and a first leader needs a moment.
+        // Allow 1 second by which cluster time may be ahead of the last entry, and 1 for the first election.
         let end = moments[min(span.upperBound, now)].time + 2_000_000_000
         for id in other.leases(at: other.firstMoment).sorted() {
             guard let kept = other.lease(id, at: other.firstMoment), kept.endsWithKeys,
@@ -62,18 +63,19 @@ extension CommittedHistory {
         return nil
     }
 
-    /// L13: a history in which leases have ended waits for their holders.
+    /// L13: if a recovery has ended leases, the new cluster must wait for their former holders.
     private func missingRecovery(in other: CommittedHistory, after revision: Int64) -> String? {
         let start = other.moments[other.firstMoment]
         guard start.featureLevel >= Feature.oneLock.level,
             keys.everything(at: revision).contains(where: { $0.lease != .none && !isOfKey($0.lease, at: revision) })
         else { return nil }
         let end = other.keys[Recovery.key, at: other.keys.first].map { Recovery.end(in: $0.value) } ?? 0
-        // The first leader may have needed a moment.
+        // Allow some time for the first election.
         return end > start.time + 8_000_000_000 ? nil : "does not wait for former holders"
     }
 
-    /// A JSON web token says only the revision of users at its login.
+    /// A JSON web token identifies its login only by the auth revision, so a restored cluster must continue with a
+    /// higher one.
     private func repeatedAuthRevision(in other: CommittedHistory) -> String? {
         let (old, new) = (reference.state, other.reference.state)
         let isNewHistory = new.revision.number > old.revision.number + 100_000
@@ -84,15 +86,16 @@ extension CommittedHistory {
         quotas.versions.contains(found) ? nil : "has quotas that its source did not have"
     }
 
-    /// The same for a cluster that was forced from a log with this last entry. Nothing is known about entries that no member had committed.
+    /// Like `difference(ofSuccessor:from:)`, for `--force-new-cluster` on a log with this last entry. Checks nothing if
+    /// no member had committed that entry.
     package func difference(ofForced other: CommittedHistory, after last: (index: UInt64, term: UInt64)) -> String? {
         guard let entry = entries[last.index], entry.term ?? last.term == last.term else { return nil }
         return difference(ofSuccessor: other, from: moments[entry.moment].revision)
     }
 
-    /// Users and roles must not be older than the keys, which are of this moment.
+    /// Checks that the users and roles are those of `moment`, from which the keys are, or of a later one.
     ///
-    /// - Parameter mayBeLimited: whether they may lack what was taken away later.
+    /// - Parameter mayBeLimited: whether they may lack access that was revoked later.
     private func difference(ofRules rules: PermissionModel, from moment: Int, mayBeLimited: Bool = false) -> String? {
         let models = permissions[(permissions.lastIndex { $0.moment <= moment } ?? 0)...].map(\.model)
         let isKnown =
@@ -101,7 +104,7 @@ extension CommittedHistory {
         return isKnown ? nil : "has users and roles that its source did not have"
     }
 
-    /// Keys that a new history changes: what follows from the end of leases, and what counts in cluster time.
+    /// Keys that a recovery may rewrite: those that depend on the end of leases, or on cluster time.
     private static let rewritten = [
         "lock-delay/", "unique/b/", "unique/d/", "partition", "topic-floor", "topic-clock", "recovery", "stand-in/",
     ]
@@ -120,7 +123,7 @@ extension CommittedHistory {
 }
 
 extension AuthStore {
-    /// Whether it has no user, role or permission that the other lacks.
+    /// Whether this store has no user, role or permission that `other` lacks.
     package func allowsNoMore(than other: AuthStore) -> Bool {
         PermissionModel(self).allowsNoMore(than: PermissionModel(other))
     }

@@ -1,9 +1,9 @@
 internal import Coordination
 internal import MVCC
 
-/// V6: what clients have made can be deleted, and the store is then as small as an empty one.
+/// V6: everything that clients have created can be deleted, and the store is then as small as an empty one.
 extension CommittedHistory {
-    /// The few records that stay so that no number is used twice, and those with a bound of their own.
+    /// Records that may remain: those that keep a number from being used twice, and those that have their own limit.
     private static let lasting = [
         "topic-deleted", "topic-clock", "topic-floor", "unique/v", "compaction", "topic/$audit\0", "lock-delay/",
     ].map { SystemKeyspace.prefix + $0.utf8 }
@@ -34,7 +34,7 @@ extension CommittedHistory {
             let name = Array(key[groups.count...].dropLast("/settings".utf8.count))
             if let command = PartitionCommand(name, .remove) { run(.registry(.partitions(command), nil)) }
         }
-        // Each piece deletes a key at least.
+        // Each step of a sweep deletes at least one key.
         for _ in 0..<state.view.count(.prefix(SystemKeyspace.prefix)) {
             for sweep in state.nextSweeps() { run(.registry(.deadline(.due(sweep)), nil), isOfMember: true) }
         }

@@ -1,7 +1,7 @@
 package import Coordination
 package import MVCC
 
-/// What the checkers of responses ask.
+/// Queries for the checkers of responses.
 extension CommittedHistory {
     package func lease(_ id: LeaseID, at moment: Int) -> LeaseLife? { lives[id]?.first { $0.moments.contains(moment) } }
 
@@ -30,13 +30,14 @@ extension CommittedHistory {
         return permissions[first...].allSatisfy { $0.model.admits(user.map { UserName($0) }) }
     }
 
-    /// Whether no entry has been ahead of this one in the queue of its lock at some time, apart from those that it shares the lock with.
+    /// Whether the entry with this token has ever been first in its lock's queue, alone or among shared holders.
     package func hasReachedFront(_ token: Int64) -> Bool { registries.locks.fronts.contains(token) }
 }
 
-/// The states of members.
+/// Comparison with the states of members.
 extension CommittedHistory {
-    /// S13 and S20. A member applies entries in other ways than the model, and rebuilds its indexes from snapshots.
+    /// S13 and S20: compares a member's state with the model. They could differ because a member applies entries in
+    /// other ways, and rebuilds its indexes from snapshots.
     ///
     /// - Parameter isWhole: whether to compare all keys, leases and indexes, and not only the hash.
     package func check(_ state: CoordinationState, of member: String, isWhole: Bool) {

@@ -8,29 +8,29 @@ package import Raft
 package final class CommittedHistory {
     package struct Moment {
         package fileprivate(set) var revision: Int64
-        /// Reads below these fail: of users' keys, and of those of registries.
+        /// The compacted revisions of users' keys and of registry keys. Reads below them fail.
         package let compacted: (users: Int64, registries: Int64)
         /// Cluster time in nanoseconds.
         package let time: UInt64
         package let featureLevel: UInt32
         package let hasNoSpace: Bool
-        /// The command that has led to it, without its user and conditions.
+        /// The command that produced this state, without its user and conditions.
         package let command: Command?
-        /// Its request ID and fencing tokens.
+        /// The command's request ID and fencing tokens.
         package let conditions: Conditions
         package let outcome: Outcome?
         package let brokenLeases: Set<LeaseID>
-        /// Whether its entry changes the members.
+        /// Whether the entry is a membership change.
         package fileprivate(set) var isConfiguration = false
     }
 
-    /// A grant of a lease.
+    /// One lease, from its grant to its end.
     package struct LeaseLife {
         package var moments: Range<Int>
         package let milliseconds: UInt64
-        /// That of a key with a TTL, which no client renews.
+        /// Whether the lease belongs to a key with a TTL. No client renews such a lease.
         let endsWithKeys: Bool
-        /// Each with the moment that set it.
+        /// The lease's deadlines, each with the moment that set it.
         package var deadlines: [(moment: Int, time: UInt64)]
     }
 
@@ -41,16 +41,18 @@ package final class CommittedHistory {
     package private(set) var requests: RequestIDModel
     private(set) var reference: ReferenceState
     private(set) var lives: [LeaseID: [LeaseLife]] = [:]
-    /// The hash and the moment of each entry. The term of the one before the first is not known.
+    /// The state's hash, the moment and the term of each entry, by index. The term is nil for the entry before the
+    /// model's first.
     private(set) var entries: [UInt64: (hash: UInt64, moment: Int, term: UInt64?)] = [:]
     private(set) var registries = RegistryModel()
     private(set) var quotas: QuotaModel
-    /// Each with the moment from which it holds.
+    /// Each version of the users and roles, with the moment from which it applies.
     private(set) var permissions: [(moment: Int, model: PermissionModel)] = []
     private var lastAccessRecord: UInt64 = 0
     private var leases: LeaseModel
     private var sweeps = SweepChecker()
-    /// For a lease that was due at an entry: its term, its time, and the number of entries since.
+    /// For each lease that is past its deadline: the term and time at which that was first seen, and the number of
+    /// entries since.
     private var overdue: [LeaseID: (term: UInt64, since: UInt64, entries: Int)] = [:]
     private var lateDeadline: (term: UInt64, end: UInt64, since: UInt64, entries: Int)?
     private let electionNanoseconds: UInt64
@@ -69,14 +71,14 @@ package final class CommittedHistory {
     /// The latest moment.
     package var now: Int { moments.count - 1 }
 
-    /// Ignores entries that another member has reported.
+    /// Applies and checks committed entries. Ignores those that another member has already reported.
     package func record(_ committed: [Entry]) {
         for entry in committed where entry.index.position > reference.state.appliedIndex {
             let index = entry.index.position
             guard index == reference.state.appliedIndex + 1 else {
                 return violate(.s14, "entry \(index) is applied, and no member has applied the one before")
             }
-            // The closure must not see the property while it changes.
+            // Moved out of `reference`, because the closure must not access a property while it is mutated.
             var applying = ReferenceState(resultsKept: 0)
             swap(&applying, &reference)
             do throws(ReferenceState.Failure) {
@@ -131,7 +133,7 @@ package final class CommittedHistory {
         }
         if replacesKeys(parts.command, state) { return load(state) }
         guard !state.isMigrating else {
-            // A mirror's second site gets the users of the first.
+            // A mirror copies the users of the first site to the second.
             if case let model = PermissionModel(state.auth), permissions.last?.model.hasSameRules(as: model) == false {
                 permissions.append((moments.count, model))
             }
@@ -168,7 +170,7 @@ package final class CommittedHistory {
         }
     }
 
-    /// K2: only stand-ins have revisions beside that of a command. Each is a moment of its own.
+    /// K2: an entry may create extra revisions only for `StandIn` keys. Each such revision becomes a moment of its own.
     private func recordStandIns(through revision: Int64, _ entry: CommittedEntry, _ state: CoordinationState) {
         while keys.last < revision, registries.finding == nil {
             var unlimited = Int.max
@@ -182,7 +184,8 @@ package final class CommittedHistory {
         }
     }
 
-    /// L9: the leader ends a delay and a recovery soon after their time. It may have been slow, so there must be many entries since.
+    /// L9: the leader must end a lock delay or a recovery soon after it is due. A leader may be slow, so only a long
+    /// time with many entries is a violation.
     private func checkDeadlines(_ state: CoordinationState, in term: UInt64) -> String? {
         let delays = state.view.list(.prefix(FencedLockQueue.delays)).compactMap { FencedLockQueue(delayKey: $0.key) }
         let first =
@@ -313,7 +316,8 @@ package final class CommittedHistory {
         lives[id]?[last].moments = from..<moments.count
     }
 
-    /// L2. The leader may have been slow, so there must be many entries in a long time.
+    /// L2: the leader must expire a lease soon after it is due. A leader may be slow, so only a long time with many
+    /// entries is a violation.
     private func checkOverdue(at time: UInt64, in term: UInt64) -> String? {
         let before = overdue
         overdue = [:]

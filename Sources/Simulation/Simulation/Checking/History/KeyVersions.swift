@@ -5,7 +5,7 @@ package final class KeyVersions {
     /// Earlier revisions are unknown.
     package let first: Int64
     package private(set) var last: Int64
-    /// Nil is a deletion.
+    /// The versions of each key. A nil value is a deletion.
     private var versions: [[UInt8]: [(revision: Int64, keyValue: KeyValue?)]] = [:]
     /// All keys that have existed, ascending.
     private var sorted: [[UInt8]] = []
@@ -16,7 +16,7 @@ package final class KeyVersions {
         for keyValue in view.everything { add(keyValue, as: keyValue.key, at: first) }
     }
 
-    /// Adds the next revision. Returns what is wrong with its changes.
+    /// Adds the next revision. Returns a violation in its changes, if there is one.
     func record(_ changes: [Change]) -> String? {
         last += 1
         changed[last] = changes
@@ -66,7 +66,7 @@ package final class KeyVersions {
 
     package func changes(at revision: Int64) -> [Change] { changed[revision] ?? [] }
 
-    /// A range has the keys of registries only if it begins among them.
+    /// Whether the range contains the key. A range contains registry keys only if it starts at one.
     package static func has(_ range: KeyRange, _ key: [UInt8]) -> Bool {
         if range.end.isEmpty { return key == range.key }
         return isOfRegistry(key) == isOfRegistry(range.key) && !key.lexicographicallyPrecedes(range.key)
@@ -98,7 +98,7 @@ extension StoreView {
 }
 
 extension [UInt8] {
-    /// For findings: the beginning, with escapes.
+    /// The first 60 bytes as escaped text, for reports.
     package var text: String { String(decoding: prefix(60), as: UTF8.self).debugDescription }
 }
 

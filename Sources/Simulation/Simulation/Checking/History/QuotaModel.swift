@@ -4,7 +4,7 @@ internal import MVCC
 /// R4: the quotas of prefixes, and their usage by a recount.
 struct QuotaModel {
     private var quotas: [Quota]
-    /// All that there have been at one time, the first ones first.
+    /// Every set of quotas that has been in force, oldest first.
     private(set) var versions: [Set<Quota>]
 
     init(_ state: CoordinationState) { (quotas, versions) = (state.quotas.quotas, [Set(state.quotas.quotas)]) }
@@ -19,7 +19,7 @@ struct QuotaModel {
         return quota
     }
 
-    /// Returns what is wrong. `keys` has the changes of the command already.
+    /// Returns a violation, if there is one. `keys` already contains the command's changes.
     mutating func record(_ command: Command, _ outcome: Outcome, _ keys: KeyVersions, level: UInt32) -> String? {
         if let quota = quota(setBy: command), outcome.result == .success(.policy) {
             quotas.removeAll { $0.subject == quota.subject }
@@ -37,7 +37,8 @@ struct QuotaModel {
             }
             return isJustified ? nil : "rejects a write that fits into all quotas"
         }
-        // What a registry adds in order to release something passes, and so do the marks of queues, so that a full one can be emptied.
+        // Quotas do not limit the marks of queue items, or what a registry adds to release something. Otherwise a full
+        // prefix could not be emptied.
         let limited = outcome.changes.filter { demand != nil || !KeyVersions.isOfRegistry($0.current.key) }
         for quota in prefixes {
             let own = limited.filter { Self.name(of: $0.current.key)?.starts(with: quota.name) == true }
@@ -57,7 +58,8 @@ struct QuotaModel {
         return nil
     }
 
-    /// Those that the entry has created after its quotas were checked. They pass, because a lock must not be held twice.
+    /// The `StandIn` keys that the entry created after its quotas were checked. They are exempt, because without them a
+    /// lock could be held twice.
     private func standIns(below prefix: [UInt8], _ keys: KeyVersions) -> [KeyValue] {
         keys.changes(at: keys.last - 1).filter { $0.kind == .put }.map(\.current)
             .filter { $0.key.starts(with: prefix) && StandIn(key: $0.key) != nil }
@@ -68,7 +70,8 @@ struct QuotaModel {
         let all =
             ofRegistries.filter { name(of: $0.key)?.starts(with: quota.name) == true }
             + keys.list(.prefix(quota.name), at: revision)
-        // While a new quota is counted, the bytes from the key in its record on are left out. Ordinary keys come last.
+        // A sweep counts the bytes of a new quota. Keys from its position on are not counted yet; registry keys come
+        // first.
         let unread = keys[SystemKeyspace.prefix + "sweep/q".utf8 + quota.name, at: revision]?.value
         func order(_ key: [UInt8]) -> [UInt8] { [KeyVersions.isOfRegistry(key) ? 0 : 1] + key }
         var usage = size(
@@ -83,7 +86,7 @@ struct QuotaModel {
         return size
     }
 
-    /// The name by which a key counts; nil if it is the cluster's own.
+    /// The name that decides which quota a key counts for; nil for the cluster's own keys.
     private static func name(of key: [UInt8]) -> [UInt8]? {
         guard KeyVersions.isOfRegistry(key) else { return key }
         let slash = UInt8(ascii: "/")
@@ -103,7 +106,7 @@ struct QuotaModel {
         }
     }
 
-    /// A write is rejected before its branch is known, so the puts of all branches count.
+    /// A quota rejects a write before its branch is known, so the puts of all branches count.
     private func mayExceed(
         _ quota: Quota, from used: QuotaUsage, _ puts: [PutOperation], _ demand: RegistryDemand?, _ keys: KeyVersions
     ) -> Bool {
@@ -145,9 +148,9 @@ struct QuotaModel {
     }
 }
 
-/// What the manual allows a quota to do with the command of a registry.
+/// How much a registry command may add, and which exceptions from quotas the manual gives it.
 private struct RegistryDemand {
-    /// It adds no more than this.
+    /// The maximum that the command adds.
     private(set) var most = QuotaUsage.zero
     private(set) var isCommit = false
     private(set) var mayUseReserve = false

@@ -1,7 +1,7 @@
 package import Coordination
 internal import MVCC
 
-/// K6: a request ID has one effect and one result, and is forgotten only for a reason.
+/// K6: a request ID has one effect and one result, and the cluster removes it only for a documented reason.
 package struct RequestIDModel {
     package struct Execution {
         package let moment: Int
@@ -11,11 +11,11 @@ package struct RequestIDModel {
         fileprivate let id: ClientRequestID
     }
 
-    /// By the text of the ID, without its expiry. Users may have the same named one.
+    /// The executions by request ID, without its expiry. There can be several, because users may choose the same name.
     private var executions: [String: [Execution]] = [:]
-    /// The same names, with the whole IDs.
+    /// The abandoned request IDs with their expiries, under the same keys as `executions`.
     private var abandoned: [String: Set<String>] = [:]
-    /// For each client ID, up to which number it needs no results.
+    /// For each client ID, the sequence number up to which the client needs no more results.
     private var clients: [UInt64: UInt64] = [:]
     private var owners: [UInt64: UserName] = [:]
     private var closed: Set<UInt64> = []
@@ -24,7 +24,7 @@ package struct RequestIDModel {
     private var wereNamesCleared = false
     /// Whether the state had no IDs at the start.
     private let knowsAll: Bool
-    /// How many further client IDs the table has room for, at least.
+    /// The minimum number of further client IDs that the table has room for.
     private let clientsMax: Int
 
     init(_ state: CoordinationState) {
@@ -47,7 +47,7 @@ package struct RequestIDModel {
             ?? id
     }
 
-    /// Returns what is wrong.
+    /// Returns a violation, if there is one.
     mutating func record(_ parts: CommandParts, _ outcome: Outcome, at moment: Int, level: UInt32) -> String? {
         if case .success(.denied) = outcome.result { return nil }
         if case .auth(.deleteUser(let user)) = parts.command, case .success(.auth) = outcome.result,
@@ -127,7 +127,7 @@ package struct RequestIDModel {
     private func mayBeForgotten(_ id: ClientRequestID) -> Bool {
         switch id {
         case .issued(let client, let sequence): mayBeRemoved.contains(client) || sequence <= clients[client] ?? .max
-        // No run lasts as long as a named ID.
+        // A named ID cannot have expired, because no run is long enough.
         case .named: wereNamesCleared || !knowsAll
         }
     }

@@ -1,15 +1,16 @@
 internal import Coordination
 internal import MVCC
 
-/// Gives the committed entries to a ``NameModel`` for each namespace, and compares its results and its tables with those of the store.
+/// Gives the committed entries to a ``NameModel`` for each namespace, and compares its results and its tables with
+/// those of the store.
 ///
-/// The model does not know the email steps, outcomes in a topic, erased blocks, or how earlier releases store the blocks of look-alikes.
-/// After those the namespace is read from the store.
+/// The model does not know the email steps, outcomes in a topic, erased blocks, or how earlier releases store the
+/// blocks of look-alikes. After an entry that involves one of these, the namespace is reloaded from the store.
 struct ClaimModel {
     private struct Namespace {
         var stored: UniqueNamespace
         var model: NameModel
-        /// Whether a block from an earlier release is known only by its form.
+        /// Whether an earlier release stored a block only in its normalised form, without the name.
         var hasUnnamedBlocks = false
         var hasErasedBlocks = false
 
@@ -40,7 +41,7 @@ struct ClaimModel {
             model.pass(to: time)
         }
 
-        /// The last end for each name and former owner.
+        /// When the last block ends, for each name and former owner.
         var ends: [[[UInt8]]: UInt64] {
             Dictionary(
                 model.blocks.map { ([model.rules.spelling.same($0.name) ?? $0.name, $0.owner], $0.end) },
@@ -48,7 +49,7 @@ struct ClaimModel {
         }
     }
 
-    /// What an entry is applied with.
+    /// The context in which an entry is applied.
     struct Context {
         var leases: Set<LeaseID>
         var time: UInt64
@@ -58,7 +59,7 @@ struct ClaimModel {
     }
 
     private var namespaces: [[UInt8]: Namespace] = [:]
-    /// The last number of each sequence. A new history may jump.
+    /// The last number of each sequence. Numbers may jump after a restore or takeover.
     private var sequences: [[UInt8]: UInt64] = [:]
     private var isFirstHistory = true
     /// The highest version of each namespace, also of those that were removed.
@@ -108,7 +109,7 @@ struct ClaimModel {
         case .remove(let name, let isForced):
             let isRight =
                 namespaces[name].map { isForced || $0.model.claims.isEmpty && $0.model.blocks.isEmpty } ?? false
-            // It has too many blocks to read, which have ended.
+            // The removal may be rejected because it would have to read too many expired blocks.
             if outcome.rejection?.code == .busy, !isForced, context.view.count(.prefix(ClaimName.blocks(in: name))) > 1
             {
                 break
@@ -123,7 +124,7 @@ struct ClaimModel {
         return nil
     }
 
-    /// Those that an update only keeps or replaces.
+    /// The rules that an update either keeps or replaces as a whole, as text.
     private static func rules(of namespace: UniqueNamespace) -> [NamespaceUpdate.Rule: String] {
         let policy = namespace.policy
         return [
@@ -153,7 +154,7 @@ struct ClaimModel {
         } catch {
             return (.u1, "changes the policy of \(name.text) although two claims collide")
         }
-        // Only the claims can be compared if the blocks move by their forms.
+        // If blocks are moved by their normalised forms, only the claims can be compared.
         let movesByForms = !definition.claims.isEmpty
         if movesByForms { namespaces[name]?.hasUnnamedBlocks = true }
         if let finding = compare(name, context, .u3, comparesBlocks: namespaces[name]?.hasUnnamedBlocks == false) {
@@ -243,7 +244,8 @@ struct ClaimModel {
 
     // MARK: The store
 
-    /// The model goes on with its own tables, as far as it can.
+    /// Compares a namespace with the store. The model keeps its own tables as far as possible, rather than reloading
+    /// them.
     private mutating func compare(
         _ name: [UInt8], _ context: Context, _ invariant: Invariant, comparesBlocks: Bool = true
     )
@@ -312,7 +314,7 @@ extension NameModel.Change {
 extension ClaimStep {
     fileprivate var text: String { "\(name) of \(owner.text): \(action)" }
 
-    /// The step was prepared for other rules, or they are being changed.
+    /// The code of a temporary rejection: the step was prepared for another policy, or the policy is being changed.
     fileprivate func passingRejection(by namespace: UniqueNamespace, at time: UInt64) -> String? {
         guard policy == namespace.version else { return "STALE_POLICY" }
         return switch action {

@@ -3,7 +3,7 @@ internal import MVCC
 
 /// L11: a name is one lock, whichever client takes it.
 extension LockModel {
-    /// The name below which the key is named after its lease.
+    /// The lock name of a key of etcd's form, `NAME/LEASE`; nil for other keys.
     private static func name(of stored: KeyValue) -> [UInt8]? {
         guard stored.lease != .none, !KeyVersions.isOfRegistry(stored.key),
             let slash = stored.key.lastIndex(of: UInt8(ascii: "/")),
@@ -53,7 +53,8 @@ extension LockModel {
         }
     }
 
-    /// Follows a deletion, which breaks the entries for which the stand-ins in its range stand. These keys stay.
+    /// Records a range deletion that covers `StandIn` keys. It breaks the leases of the entries that they represent,
+    /// and the keys must stay.
     mutating func breakEntries(deleting range: KeyRange, with changes: [Change]) -> Finding? {
         for (name, queue) in queues {
             for token in queue.standIns where range.contains(StandIn(name, token: token).key) {
@@ -69,7 +70,8 @@ extension LockModel {
         return nil
     }
 
-    /// Follows a revision that an entry has made before or after that of its command. Returns false unless it changes only stand-ins.
+    /// Records an extra revision that an entry has created before or after that of its command. Returns false unless it
+    /// changes only `StandIn` keys.
     mutating func follow(standIns changes: [Change]) -> Bool {
         changes.allSatisfy { change in
             let key = change.current.key
@@ -81,7 +83,7 @@ extension LockModel {
         } && !changes.isEmpty
     }
 
-    /// Whether a lease has something that its client may be working on.
+    /// Whether the lease has an entry or a key in any queue.
     func hasEntries(of lease: LeaseID) -> Bool {
         queues.values.contains { queue in
             (queue.places + queue.candidates).contains { $0.lease == lease }

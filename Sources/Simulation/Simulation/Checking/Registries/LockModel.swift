@@ -8,14 +8,14 @@ struct LockModel {
 
     /// The time of day at cluster time 0.
     var epoch: UInt64?
-    /// Whether the cluster has the level at which a name is one lock for all clients.
+    /// Whether the feature level makes a name one lock for Holdfast's and etcd's clients.
     var isOneLock = false
     var queues: [[UInt8]: LockQueueModel] = [:]
     var broken: Set<LeaseID> = []
     var recoveryEnd: UInt64?
     /// The highest token that each guarded resource has seen.
     private var seen: [[UInt8]: Int64] = [:]
-    /// The tokens that have held a lock or led, or have waited only for a delay.
+    /// The tokens that have held a lock or won an election, or have waited only for a delay.
     private(set) var fronts: Set<Int64> = []
 
     init() {}
@@ -48,12 +48,12 @@ struct LockModel {
         set { queues[name] = newValue }
     }
 
-    /// The name of the lock whose delays count for the queue.
+    /// The name under which the delays of this lock or election are stored.
     func delayed(_ name: LockName) -> [UInt8] {
         if case .lock = name { name.bytes } else { "holdfast/elections/".utf8 + name.bytes }
     }
 
-    /// Also those whose lease is broken, or whose key is deleted.
+    /// The tokens at the front of the queue, including those whose lease is broken or whose key is deleted.
     private func first(in name: LockName, at time: UInt64) -> [Int64] {
         guard recoveryEnd == nil else { return [] }
         if case .lock = name { return self[name.bytes].holders(at: time, isOneLock: isOneLock) }
@@ -61,7 +61,7 @@ struct LockModel {
         return self[name.bytes].firstInElection.map { [$0] } ?? []
     }
 
-    /// Whether the token holds the lock, or leads, at this point of the log.
+    /// Whether the token holds the lock, or is the election's winner, at this point of the log.
     func holds(_ token: Int64, in name: LockName, at time: UInt64) -> Bool {
         lease(of: token, in: name).map { !broken.contains($0) } == true && first(in: name, at: time).contains(token)
     }
@@ -208,7 +208,7 @@ struct LockModel {
         if case .lock = name { self[name.bytes].places } else { self[name.bytes].candidates }
     }
 
-    /// Only a request that was first in all its queues leaves delays behind.
+    /// Removes entries from the queues. A request starts delays only if it was first in all its queues.
     private mutating func remove(
         from names: [LockName], beginsDelay: Bool, at time: UInt64, where isGone: (Place) -> Bool
     ) {
@@ -227,7 +227,7 @@ struct LockModel {
         }
     }
 
-    /// Removes all entries of the leases. A holder may leave a delay behind.
+    /// Removes all entries of the leases. A holder's removal may start a lock delay.
     mutating func end(_ leases: [LeaseID], at time: UInt64) {
         remove(from: names, beginsDelay: true, at: time) { leases.contains($0.lease) }
         broken.subtract(leases)

@@ -10,25 +10,26 @@ struct LockQueueModel {
         var delay: UInt64
     }
 
-    /// The place of a holder stays taken until this time, once that has left.
+    /// Keeps the place of a holder that has left occupied until `end`.
     struct Delay {
         var token: Int64
         var mode: FencedLockEntry.Mode
         var end: UInt64
-        /// The same without the minimum time, and the end of that by the time of day.
+        /// The end without the minimum hold time, in cluster time; and the end of the minimum hold time, in wall-clock
+        /// time.
         var delayEnd: UInt64
         var minimumEnd: UInt64
     }
 
-    /// A key of etcd's form.
+    /// A key of etcd's form, `NAME/LEASE`.
     struct Key {
         var token: Int64
         var lease: LeaseID
-        /// It has no value, and is of etcd's clients.
+        /// Whether the key has no value, like those of etcd's lock clients.
         var isOfLock = false
-        /// It came with a move from etcd.
+        /// Whether the key was migrated from etcd.
         var isInherited = false
-        /// Whether its client sees only keys, and has been promised one for all that is ahead of it.
+        /// Whether the key's client sees only keys, and so needs a `StandIn` key for everything that is ahead of it.
         var isPromised = false
         /// Whether a transaction without a request ID has created it, as in etcd's recipes.
         var isOfRecipe = false
@@ -37,9 +38,9 @@ struct LockQueueModel {
     var places: [Place] = []
     var delays: [Delay] = []
     var keys: [Key] = []
-    /// The entries of the keys that have come by a request to take the leadership.
+    /// The entries of candidates that joined the election through Holdfast's API.
     var candidates: [Place] = []
-    /// Whether one of these has begun the last delay of the election.
+    /// Whether one of `candidates` started the election's last delay.
     var hasOwnDelay = false
     var standIns: [Int64] = []
 
@@ -47,7 +48,8 @@ struct LockQueueModel {
         delays.filter { delay in delay.end > time && !places.contains { $0.token == delay.token } }.map(\.mode)
     }
 
-    /// The longest start of the queue that is ahead of etcd's keys, and whose modes are compatible with each other and with the delays.
+    /// The tokens that hold the lock: the longest prefix of the queue that is ahead of etcd's keys, and whose modes are
+    /// compatible with each other and with the delays.
     func holders(at time: UInt64, isOneLock: Bool) -> [Int64] {
         guard !keys.contains(where: \.isInherited) else { return [] }
         let (former, key) = (formerHolders(at: time), keys.first { isOneLock && $0.isOfLock }?.token ?? .max)
@@ -58,7 +60,7 @@ struct LockQueueModel {
         return places[..<count].map(\.token)
     }
 
-    /// The first key or candidate with a delay, unless it is behind the lock.
+    /// The token of the first key, or of the first candidate with a delay; nil if that key waits for the fenced lock.
     var firstInElection: Int64? {
         let first = (keys.map(\.token) + candidates.filter { $0.delay > 0 }.map(\.token)).min()
         let isOfLock = keys.contains { $0.token == first && $0.isOfLock }
@@ -86,14 +88,16 @@ struct LockQueueModel {
                 minimumEnd: max(last?.minimumEnd ?? 0, epoch.map { $0 &+ end } ?? 0)))
     }
 
-    /// A minimum time ends by the time of day, also for those that wait already.
+    /// Removes delays that have ended. A minimum hold time also ends by wall-clock time, even if the lock already has
+    /// waiters.
     mutating func removeEndedDelays(epoch: UInt64?, at time: UInt64) {
         var shortened = self
         shortened.shortenMinimumTimes(epoch: epoch, at: time)
         delays = zip(delays, shortened.delays).filter { $1.end > time }.map(\.0)
     }
 
-    /// After a new entry, no minimum time ends later than by the time of day.
+    /// After a new entry in the queue, moves the end of each minimum hold time forward to its wall-clock end, if that
+    /// is earlier.
     mutating func shortenMinimumTimes(epoch: UInt64?, at time: UInt64) {
         guard let epoch else { return }
         for (index, delay) in delays.enumerated() where delay.minimumEnd != 0 {

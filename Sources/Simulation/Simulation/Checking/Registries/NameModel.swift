@@ -24,7 +24,7 @@ package struct NameModel: Sendable {
         package var metadata: Text = []
     }
 
-    /// With an owner it is a quarantine.
+    /// A blocked name. A block with an owner is a quarantine.
     package struct Block: Hashable, Sendable {
         package var name: Text
         package var owner: Text
@@ -36,19 +36,19 @@ package struct NameModel: Sendable {
             case claim, restore, confirm, release, block, unblock
             case transfer(to: Text)
             case rename(to: Text)
-            /// The first of the name and these that is free.
+            /// Claims the first free one among the change's name and these alternatives.
             case claimFree([Text])
         }
 
         package var action: Action
         package var name: Text
-        /// For a block: makes it a quarantine.
+        /// In a block, an owner makes it a quarantine.
         package var owner: Text
         package var token: Int64 = 0
         package var lease: Int64 = 0
-        /// How long it lasts; 0 if that is left out.
+        /// The duration of the claim or block; 0 if the request has none.
         package var time: UInt64 = 0
-        /// Nil if it is left out.
+        /// Nil if the request has no metadata.
         package var metadata: Text?
 
         package init(_ action: Action, _ name: Text, _ owner: Text) {
@@ -56,7 +56,7 @@ package struct NameModel: Sendable {
         }
     }
 
-    /// By the codes of the API. A claim that has ended is not found.
+    /// The errors, named after the API's codes. An expired claim counts as not found.
     package enum Rejection: String, Error, Sendable {
         case taken = "TAKEN", notOwner = "NOT_OWNER", notFound = "NOT_FOUND", staleToken = "STALE_TOKEN"
         case quarantined = "QUARANTINED", limit = "LIMIT", policyRejected = "POLICY_REJECTED", exists = "EXISTS"
@@ -69,7 +69,7 @@ package struct NameModel: Sendable {
     package private(set) var now: UInt64 = 0
     /// The user who sends the changes; empty without authentication.
     var user: Text = []
-    /// Whether new steps are being applied. Only leases end claims then.
+    /// Whether claims are being converted to new normalisation steps. Meanwhile only the end of a lease ends a claim.
     var isConverting = false
     private var results: [String: (changes: [Change], result: Result<[Claim], Rejection>)] = [:]
 
@@ -87,7 +87,7 @@ package struct NameModel: Sendable {
 
     package mutating func end(lease: Int64) { for claim in claims where claim.lease == lease { release(claim) } }
 
-    /// New rules take no name from its owner.
+    /// Changes the rules. No owner may lose a name by that.
     package mutating func change(to next: Rules) throws(Rejection) {
         for (place, claim) in claims.enumerated() where next.spelling != spelling {
             guard next.spelling.same(claim.name) != nil,
@@ -97,9 +97,10 @@ package struct NameModel: Sendable {
         rules = next
     }
 
-    /// All changes or none. A retry gets the first result, if that was a grant or that the name is taken.
+    /// Applies all changes or none. A retry gets the first result, if that was a success or the error that the name is
+    /// taken.
     ///
-    /// - Parameter token: for claims that get a new owner.
+    /// - Parameter token: the fencing token for claims that get a new owner.
     package mutating func apply(_ changes: [Change], token: Int64, id: String? = nil) -> Result<[Claim], Rejection> {
         if let id, let known = results[id] { return known.changes == changes ? known.result : .failure(.mismatch) }
         guard changes.allSatisfy(isAllowed) else { return .failure(.policyRejected) }
@@ -116,7 +117,7 @@ package struct NameModel: Sendable {
         return result
     }
 
-    // MARK: Questions
+    // MARK: Queries
 
     package func claim(of name: Text) -> Claim? { claims.first { spelling.same($0.name) == spelling.same(name) } }
 
@@ -124,7 +125,8 @@ package struct NameModel: Sendable {
         claims.first { spelling.same($0.name) != spelling.same(name) && spelling.collide($0.name, name) }
     }
 
-    /// A quarantine covers what its claim has covered, and a block every spelling.
+    /// The blocks that apply to a name. A quarantine covers the names that its claim covered; a block covers every
+    /// spelling.
     package func blocks(covering name: Text) -> [Block] {
         blocks.filter {
             $0.owner.isEmpty ? spelling.collide(name, withAnySpellingOf: $0.name) : spelling.collide($0.name, name)
@@ -183,7 +185,7 @@ package struct NameModel: Sendable {
         if change.action != .restore { try checkUser(change.owner) }
         let current = claim(of: change.name)
         guard current?.owner ?? change.owner == change.owner, lookalike(of: change.name) == nil else { throw .taken }
-        // An owner keeps a name that is blocked, but gets no spelling that another block covers.
+        // An owner may keep a blocked name, but may not change to a spelling that a further block covers.
         let known = current.map { blocks(covering: $0.name) } ?? []
         guard blocks(covering: change.name).allSatisfy({ $0.owner == change.owner || known.contains($0) }) else {
             throw .quarantined
@@ -196,7 +198,8 @@ package struct NameModel: Sendable {
         var claim = current ?? old ?? Claim(name: [], owner: change.owner, token: token)
         (claim.name, claim.token) = (change.name, current?.token ?? token)
         claim.metadata = change.metadata ?? claim.metadata
-        // A permanent claim stays so. Otherwise a rename states the terms that change, a reservation only extends, and another claim states all.
+        // A permanent claim stays permanent. A rename changes only the terms that it names, a reservation only extends
+        // the time, and any other claim replaces all terms.
         guard current == nil || claim.lease != 0 || claim.end != .max else { return store(claim) }
         if let old {
             guard old.lease == claim.lease || (old.lease == 0 && old.end == .max) else { throw .exists }
@@ -254,7 +257,8 @@ package struct NameModel: Sendable {
         quarantine(claim)
     }
 
-    /// Otherwise its owner could not claim the name again.
+    /// Transfers the quarantines that collide with the claim to its owner, who could otherwise not claim the name
+    /// again.
     private mutating func passQuarantines(to claim: Claim) {
         for place in blocks.indices where !isConverting && !blocks[place].owner.isEmpty {
             if spelling.collide(blocks[place].name, claim.name) { blocks[place].owner = claim.owner }

@@ -3,23 +3,23 @@ package struct NameSpelling: Equatable, Sendable {
     package typealias Text = [UInt8]
 
     private struct Letter {
-        /// What the step `unicode` makes of it.
+        /// The letter after the normalisation step `unicode`.
         var small: String
-        /// What it looks like, in small letters.
+        /// The lowercase letters that it looks like.
         var looks: String
         var script = "Latin"
         /// Whether it changes how the name is displayed.
         var deceives = false
     }
 
-    /// Besides ASCII.
+    /// The letters outside ASCII that the model knows.
     private static let letters: [Unicode.Scalar: Letter] = [
         "\u{E9}": .init(small: "\u{E9}", looks: "e\u{301}"), "\u{C9}": .init(small: "\u{E9}", looks: "e\u{301}"),
         "\u{301}": .init(small: "\u{301}", looks: "\u{301}", script: ""), "\u{FF41}": .init(small: "a", looks: "a"),
         "\u{A0}": .init(small: " ", looks: " ", script: ""), "\u{200B}": .init(small: "", looks: "", script: ""),
         "\u{202E}": .init(small: "", looks: "", script: "", deceives: true),
         "\u{2800}": .init(small: "\u{2800}", looks: "\u{2800}", script: "", deceives: true),
-        // Er, o, en and the dotted i, small and capital.
+        // Cyrillic er, o, en and dotted i, in lowercase and uppercase.
         "\u{440}": .init(small: "\u{440}", looks: "p", script: "Cyrillic"),
         "\u{420}": .init(small: "\u{440}", looks: "p", script: "Cyrillic"),
         "\u{43E}": .init(small: "\u{43E}", looks: "o", script: "Cyrillic"),
@@ -36,7 +36,7 @@ package struct NameSpelling: Equatable, Sendable {
     ]
     private static let imitations: [Unicode.Scalar: String] = ["0": "o", "1": "l", "I": "l", "m": "rn", "M": "rn"]
 
-    /// Of `trim`, `ascii-lowercase`, `unicode` and `lookalike`.
+    /// The normalisation steps: any of `trim`, `ascii-lowercase`, `unicode` and `lookalike`.
     package var steps: Set<String>
 
     package init(_ steps: Set<String> = []) { self.steps = steps }
@@ -56,7 +56,7 @@ package struct NameSpelling: Equatable, Sendable {
         Text(text.drop { $0 == 0x20 }.reversed().drop { $0 == 0x20 }.reversed())
     }
 
-    /// Equal for the spellings of one name. Nil if the name cannot be compared.
+    /// The normalised name, which is equal for all its spellings. Nil if the name cannot be normalised.
     package func same(_ name: Text) -> Text? {
         var text = name
         if steps.contains("unicode") {
@@ -68,7 +68,7 @@ package struct NameSpelling: Equatable, Sendable {
         return steps.contains("ascii-lowercase") ? text.map { (0x41...0x5A).contains($0) ? $0 + 0x20 : $0 } : text
     }
 
-    /// How the name looks as it was typed, and in small letters.
+    /// The look-alike forms of the name: as it was typed, and in lowercase.
     func looks(_ name: Text) -> Set<Text> {
         guard steps.contains("lookalike"), let small = same(name) else { return [] }
         return Set([name, small].map { Self.trimmed(Self.scalars($0).flatMap { Self.letter($0).looks.utf8 }) })
@@ -82,13 +82,14 @@ package struct NameSpelling: Equatable, Sendable {
         guard steps.contains("lookalike"), let small = same(word) else { return collide(name, word) }
         let spellings = Self.scalars(small).reduce([Text()]) { starts, scalar in
             let ways = [Text(scalar.utf8), Text(scalar.properties.uppercaseMapping.utf8)]
-            // Only capitals that look different need a try.
+            // Try a capital only if it looks different from its lowercase letter.
             return starts.flatMap { start in ways.prefix(looks(ways[1]).count > 1 ? 2 : 1).map { start + $0 } }
         }
         return (spellings + [word]).contains { collide(name, $0) }
     }
 
-    /// Whether it is displayed as it is compared.
+    /// False for a name with characters that change how it is displayed, or with mixed scripts, if the steps forbid
+    /// those.
     func isFit(_ name: Text) -> Bool {
         let letters = Self.scalars(name).map(Self.letter)
         if steps.contains("unicode"), letters.contains(where: \.deceives) { return false }

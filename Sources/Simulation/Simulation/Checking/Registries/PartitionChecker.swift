@@ -1,11 +1,12 @@
 internal import Coordination
 internal import MVCC
 
-/// Checks a group of partitions after each committed entry: no member gets a partition that another one has, and few partitions move.
+/// Checks a group of partitions after each committed entry: no worker gets a partition that another one has, and few
+/// partitions move.
 struct PartitionChecker {
-    /// A group that waits for its placement.
+    /// A group whose partitions have not been reassigned yet after a change.
     private struct Pending {
-        /// The group when it was placed last; nil if more than one entry has changed it since.
+        /// The group after its last assignment; nil if more than one entry has changed it since.
         var placed: PartitionGroup?
         /// The successor that is to get each partition.
         var heirs: [Int: Revision] = [:]
@@ -83,7 +84,7 @@ struct PartitionChecker {
         return pending
     }
 
-    /// After the end of leases.
+    /// Checks all groups. Call this after leases have ended.
     mutating func lookAtAll(_ view: StoreView) -> RegistryModel.Finding? {
         for name in groups.keys.sorted(by: KeyRange.precedes) {
             if let finding = look(at: name, after: nil, view) { return finding }
@@ -100,7 +101,7 @@ struct PartitionChecker {
             + withUnsafeBytes(of: place.owner.number.bigEndian, Array.init)
     }
 
-    /// A5: a group that is paused recalls nothing more, and none recalls more than its limit at once.
+    /// A5: a paused group recalls no further partitions, and no group recalls more than its limit at once.
     private func checkRecalls(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
         guard zip(last.partitions, group.partitions).contains(where: { $1.isRecalled && !$0.isRecalled }) else {
             return nil
@@ -131,7 +132,8 @@ struct PartitionChecker {
         return nil
     }
 
-    /// A5: no successor waits for a name that is free, and one that gets the name gets the partitions that were not recalled.
+    /// A5: a successor does not wait for a worker name that is free. With the name, it gets the partitions that were
+    /// not recalled.
     private func checkSuccessors(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
         for waiting in group.successors.map(\.member) where waiting.knowsRanges {
             guard group.members.contains(where: { $0.name == waiting.name && (waiting.isAway || !$0.isAway) }) else {
@@ -142,7 +144,7 @@ struct PartitionChecker {
             guard let new = group.members.first(where: { $0.name == old.name }), new.number != old.number else {
                 continue
             }
-            // One that is away loses a partition at once if that has to move for another reason.
+            // A worker that is away loses a partition at once if the partition has to move for another reason.
             guard
                 !new.isAway
                     || (last.isSettled && Set(last.members.map(\.name)) == Set(group.members.map(\.name))
@@ -158,7 +160,7 @@ struct PartitionChecker {
         return nil
     }
 
-    /// A4: no partition waits for a member that is away, unless that has had it or no other member can take it.
+    /// A4: no partition waits for a worker that is away, unless that worker owned it or no other worker can take it.
     private func checkAway(_ last: PartitionGroup, _ group: PartitionGroup, _ action: PartitionCommand.Action?)
         -> RegistryModel.Finding?
     {
@@ -183,7 +185,8 @@ struct PartitionChecker {
         return nil
     }
 
-    /// A5: in a group that follows load, the one member without partitions gets all of the one that is drained, and nothing else moves.
+    /// A5: in a group that is balanced by load, the only worker without partitions gets all those of the drained
+    /// worker, and nothing else moves.
     private func checkReplacement(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
         let settings = group.settings
         let empty = zip(last.members, last.counts).filter { $1 == 0 }.map(\.0)
@@ -200,7 +203,7 @@ struct PartitionChecker {
 
     /// Checks A5 and A6 for the intended owners of the partitions.
     private func checkPlacement(_ last: PartitionGroup, _ group: PartitionGroup) -> RegistryModel.Finding? {
-        // A successor counts as the member that had its name.
+        // A successor counts as the worker that had its name.
         let (before, after) = (Set(last.members.map(\.name)), Set(group.members.map(\.name)))
         guard !after.isEmpty, last.members.map(\.number) != group.members.map(\.number), last.isEven, group.isEven
         else { return nil }
@@ -209,7 +212,7 @@ struct PartitionChecker {
             let moved = zip(last.meantNames, group.meantNames).filter { $0 != $1 }
             let most = after.isSubset(of: before) ? Int.max : (group.partitions.count + after.count - 1) / after.count
             let needless = moved.count { before.contains($1) && after.contains($0) }
-            // A4 gives all unowned partitions to the members that are not away.
+            // A4 gives all unowned partitions to the workers that are not away.
             let forced = group.away.isEmpty ? 0 : last.partitions.count { $0.meant == .zero }
             if moved.count > max(most, forced) || needless > 0 {
                 let states = [last, group].map { state in
@@ -219,13 +222,13 @@ struct PartitionChecker {
                 return (.a5, "\(finding): from \(states[0]), to \(states[1])")
             }
         }
-        // A member that is away gets the rest of its share when it is back.
+        // A worker that is away gets the rest of its share when it is back.
         return group.isBalanced || !group.away.isEmpty ? nil : (.a6, "divides partitions as \(group.counts.sorted())")
     }
 }
 
 extension PartitionGroup {
-    /// Whether its settings let no partition wait for an owner.
+    /// Whether the group's settings give every partition an owner at once.
     fileprivate var assignsAll: Bool {
         settings.assignor != .manual && settings.approval != .everything && !settings.splits
             && partitions.count == settings.partitions
@@ -243,12 +246,12 @@ extension PartitionGroup {
     /// Whether nothing has to move.
     fileprivate var isSettled: Bool { isEven && isBalanced && partitions.allSatisfy { $0.next == .zero } }
 
-    /// For each partition, the name of the member that is going to own it.
+    /// For each partition, the name of the worker that is going to own it.
     fileprivate var meantNames: [[UInt8]] {
         partitions.map { partition in members.first { $0.number == partition.meant }?.name ?? [] }
     }
 
-    /// Whether it has the default settings, and its members have equal weights.
+    /// Whether the group has the default settings, and its workers have equal weights.
     fileprivate var isEven: Bool {
         settings == PartitionSettings(partitions: settings.partitions)
             && members.allSatisfy { $0.weight == members[0].weight }
@@ -256,7 +259,7 @@ extension PartitionGroup {
 }
 
 extension Partition {
-    /// The member that is going to own the partition.
+    /// The worker that is going to own the partition.
     fileprivate var meant: Revision { next == .zero ? owner : next }
 }
 

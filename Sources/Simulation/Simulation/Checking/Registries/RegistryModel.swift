@@ -12,7 +12,7 @@ struct RegistryModel {
     private var claims = ClaimModel()
     private var partitions = PartitionChecker()
     private var topics = TopicModel()
-    /// With their generations.
+    /// The leases that exist, with their generations.
     private var leases: [LeaseID: UInt64] = [:]
     private var grants: UInt64 = 0
     /// Cluster time: the highest stamp so far.
@@ -52,7 +52,7 @@ struct RegistryModel {
         locks.follow(outcome.changes, ofRecipe: !isPut && parts.conditions.operation == nil)
     }
 
-    /// Those of the branches that were executed.
+    /// The ranges that the command deleted, in the branches that were executed.
     private static func rangesDeleted(by command: Command, _ outcome: Outcome) -> [KeyRange] {
         func ranges(_ transaction: Transaction, _ result: TransactionResult) -> [KeyRange] {
             zip(result.succeeded ? transaction.success : transaction.failure, result.results).flatMap {
@@ -73,7 +73,7 @@ struct RegistryModel {
         }
     }
 
-    /// Follows a revision that an entry has made beside that of its command.
+    /// Records an extra revision that an entry has created besides that of its command.
     mutating func record(beside changes: [Change], index: UInt64) {
         guard !locks.follow(standIns: changes), finding == nil else { return }
         finding = (.k2, "entry \(index) makes a second revision, with \(changes.map(\.current.text))")
@@ -86,7 +86,7 @@ struct RegistryModel {
         finding = (found.invariant, "entry \(index) \(found.text)")
     }
 
-    /// L13: a worker takes no item while former ones may be working.
+    /// L13: no worker takes a queue item during a recovery, because former workers may still be running.
     private func checkRecovery(_ outcome: Outcome) -> Finding? {
         guard locks.recoveryEnd != nil else { return nil }
         let isTaken = outcome.changes.contains {
@@ -102,7 +102,7 @@ struct RegistryModel {
     ) -> Finding? {
         guard outcome.isFinal, !outcome.isDecidedByID else { return nil }
         if outcome.rejection?.code == .busy, locks.recoveryEnd != nil { return nil }
-        // L5: a write with fencing tokens is applied if and only if they are valid. A registry has tokens of its own.
+        // L5: a write with fencing tokens is applied if and only if they are valid.
         let (fences, isRejected) = (parts.conditions.fences, outcome.rejection?.code == .staleToken)
         if let stale = fences.first(where: { !isGranted($0, before) }) {
             return isRejected
@@ -120,7 +120,7 @@ struct RegistryModel {
 
     private mutating func check(_ command: Command, _ outcome: Outcome, in context: ClaimModel.Context) -> Finding? {
         switch (command, outcome.result) {
-        // The transaction of the client has failed, or has taken its other branch.
+        // The transaction that the client attached has failed, or has taken its other branch.
         case (.registry(_, _?), .failure): break
         case (.registry, .success(.registry(let result))) where result.result == nil:
             if outcome.changes.contains(where: { SystemKeyspace.contains($0.current.key) }) {
@@ -195,7 +195,7 @@ struct RegistryModel {
         return locks.compare(context.view, at: time)
     }
 
-    /// Nothing ends before it is due.
+    /// Checks that a deadline command ends nothing before it is due.
     private mutating func check(_ command: DeadlineCommand, _ outcome: Outcome, _ view: StoreView) -> Finding? {
         if let end = locks.recoveryEnd, view.get(Recovery.key) == nil {
             guard command == .finishRecovery || end <= time else { return (.l13, "ends a recovery before its time") }

@@ -1,14 +1,15 @@
 internal import Coordination
 package import MVCC
 
-/// V6: every key that a registry has given up is covered by a sweep, and the leader finishes every sweep.
+/// V6: a sweep covers every key that a registry no longer needs, and the leader finishes every sweep.
 struct SweepChecker {
     fileprivate static let records = SystemKeyspace.prefix + "sweep/".utf8
 
-    /// The term and the time of the last entry before which no sweep waited, or that continued one; and the entries since.
+    /// The term and time of the last entry that continued a sweep or found none pending, and the number of entries
+    /// since.
     private var idle: (term: UInt64, since: UInt64, entries: Int)?
 
-    /// Returns what is wrong. `keys` and `state` are those after the entry.
+    /// Returns a violation, if there is one. `keys` and `state` are those after the entry.
     mutating func check(
         _ command: Command, _ outcome: Outcome, in term: UInt64, _ keys: KeyVersions, _ state: CoordinationState
     ) -> String? {
@@ -25,7 +26,7 @@ struct SweepChecker {
             return nil
         }
         idle?.entries += 1
-        // The leader may have been slow, so there must be many entries in a long time.
+        // A leader may be slow, so only a long time with many entries is a violation.
         return known.entries > 50 && state.time - known.since > 5_000_000_000
             ? "comes long after the last piece of the sweep \(record.key.text)" : nil
     }
@@ -35,7 +36,7 @@ struct SweepChecker {
         key.starts(with: records) || key.starts(with: ClaimName.namespaceKey([])) || Topic(ofKey: key)?.recordKey == key
     }
 
-    /// A key that is not hidden, although its topic or its namespace does not exist.
+    /// A key whose topic or namespace does not exist, and that no sweep covers.
     private static func abandonedKey(_ keys: KeyVersions) -> [UInt8]? {
         let ofTopics = keys.kept(Topic.all, at: keys.last).first { stored in
             guard let topic = Topic(ofKey: stored.key), !topic.isReserved else { return false }
@@ -50,7 +51,7 @@ struct SweepChecker {
         return (ofTopics ?? ofNames)?.key
     }
 
-    /// The keys that the records of sweeps do not hide.
+    /// The keys that no pending sweep is going to delete.
     fileprivate static func kept(_ keys: [KeyValue], by list: (KeyRange) -> [KeyValue]) -> [KeyValue] {
         let hidden = list(.prefix(records + "k".utf8)).map { record -> KeyRange in
             let prefix: [UInt8] = SystemKeyspace.prefix + record.key.dropFirst(records.count + 1)

@@ -14,7 +14,8 @@ struct TopicModel {
         var next: Int64
         var messages: [(offset: Int64, bytes: UInt64, milliseconds: UInt64)]
         var consumers: [[UInt8]: Position] = [:]
-        /// As many messages may stay, because they came at once or before the retention.
+        /// The number of messages that may exceed the retention, because they were published together or before it was
+        /// set.
         var tolerated: Int
 
         init?(_ topic: Topic, in view: StoreView) {
@@ -30,13 +31,13 @@ struct TopicModel {
         }
     }
 
-    /// A publish looks at the oldest messages only now and then.
+    /// A publish applies the retention only now and then, so this many messages may exceed it.
     private static let messagesBeyondRetentionMax = 128
 
     private var topics: [Topic: State] = [:]
-    /// No offset below this is used by a new topic.
+    /// A new topic must not use an offset below this one, because a deleted topic has used it.
     private var deletedEnd: Int64 = 1
-    /// The time by which messages age.
+    /// The clock by which the age of messages is measured.
     private var milliseconds: UInt64 = 0
 
     init() {}
@@ -45,7 +46,7 @@ struct TopicModel {
 
     mutating func read(_ topic: Topic, _ view: StoreView) { topics[topic] = State(topic, in: view) }
 
-    /// Returns what is wrong. `view` is the store after the entry.
+    /// Returns a violation, if there is one. `view` is the store after the entry.
     mutating func record(
         _ command: TopicCommand, _ outcome: Outcome, by user: UserName, _ view: StoreView, at time: UInt64
     )
@@ -99,7 +100,7 @@ struct TopicModel {
         return result == expected ? compare(topic, view) : "has the result \(result), and the model \(expected)"
     }
 
-    /// For an entry that deletes old messages.
+    /// Checks an entry that deletes old messages.
     mutating func trim(_ topic: Topic, _ view: StoreView, at time: UInt64) -> String? {
         setClock(view, at: time)
         guard !topic.isReserved, var state = topics[topic] else { return nil }
@@ -114,7 +115,7 @@ struct TopicModel {
             .compactMap { compare($0, view) }.first
     }
 
-    /// A takeover sets the clock of messages back.
+    /// Reads the clock of messages, which is behind cluster time after a takeover.
     private mutating func setClock(_ view: StoreView, at time: UInt64) {
         let behind = view.list(registry: "topic-clock").first?.value.reduce(0) { $0 << 8 | UInt64($1) } ?? 0
         milliseconds = (time - min(time, behind)) / 1_000_000
@@ -134,7 +135,7 @@ struct TopicModel {
         return nil
     }
 
-    /// Whether it is valid, and leaves the position where it is.
+    /// Whether the commit is valid, and does not move the consumer's position.
     func isRepeated(_ commit: TopicCommit) -> Bool {
         let state = topics[commit.topic]
         return commit.change == .advance && obstacle(to: .commit(commit), state) == nil

@@ -40,7 +40,7 @@ struct ClientResponse: Hashable {
             }
         case .success(.pledgeVote): break
         case .success(.operation(.opened(let client))): opened = client
-        // Only for requests with a client ID. A rejected request has no effect; the checker of retries looks at the reason.
+        // Only for requests with a client ID. A rejected request has no effect; `checkRetry` checks the reason.
         case .success(.rejected): succeeded = false
         case .success(.operation), .success(.registry), .success(.compact), .success(.publish),
             .success(.raiseFeatureLevel), .success(.grantLease),

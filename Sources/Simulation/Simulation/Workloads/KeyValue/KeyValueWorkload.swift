@@ -362,7 +362,8 @@ final class KeyValueWorkload: Workload {
         return rejection.code == .operationForgotten
     }
 
-    /// K6: a removed ID does not count as new with another expiry. The library takes one after some hours, and no run lasts so long.
+    /// K6: after request IDs were cleared, a retry with a later expiry must not count as new. This checks the state
+    /// directly, because the library changes an expiry only after hours.
     func replay(_ entry: CommittedEntry, _ reference: ReferenceState) {
         guard world.options.removesRequestIDs, let outcome = entry.outcome, let command = entry.decodeCommand() else {
             return

@@ -44,7 +44,7 @@ struct LeaseModel {
     /// The first violation.
     private(set) var finding: Finding?
 
-    /// They cannot be renewed.
+    /// The leases that were broken, and cannot be renewed.
     var broken: Set<LeaseID> = []
 
     private var held: [LeaseID: Held] = [:]
@@ -54,7 +54,7 @@ struct LeaseModel {
     /// Cluster time: the highest stamp so far.
     private var time: UInt64 = 0
     private var term: UInt64 = 0
-    /// Cluster time of the first entry of that term.
+    /// Cluster time of the first entry of the current leader's term.
     private var leadingSince: UInt64 = 0
     /// The election timeout, which determines by how much a new leader may extend leases.
     private let electionNanoseconds: UInt64

@@ -24,7 +24,7 @@ struct Administration {
         return Principal(user, at: state.auth.revision, certificateKey: key)
     }
 
-    /// The first one that is not revoked.
+    /// The user's first certificate that is not revoked.
     private func certificate(of user: UserName, _ auth: AuthStore) -> UserCertificate {
         let owner = UInt8(truncatingIfNeeded: users.firstIndex(of: user) ?? -1)
         var hash = [owner, 0, 1]

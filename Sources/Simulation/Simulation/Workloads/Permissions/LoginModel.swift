@@ -8,11 +8,12 @@ struct LoginModel {
         case password(UserName)
     }
 
-    /// The state from which the model has begun. It answers for what has happened before.
+    /// The auth state at the start of the model. It decides about logins from before then.
     private let start: AuthStore
     private var ends: [(revision: UInt64, end: End)] = []
     private var revoked: Set<UInt64> = []
-    /// Otherwise each change ends all logins, and root's are not checked.
+    /// Whether the feature level tracks logins per user. Otherwise each change ends all logins, and root's are not
+    /// checked.
     private(set) var knowsLives: Bool
 
     init(_ start: AuthStore) { (self.start, knowsLives) = (start, AccessRules(auth: start).needsAccessRecord) }

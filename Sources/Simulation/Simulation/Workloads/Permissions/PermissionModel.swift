@@ -33,7 +33,8 @@ struct PermissionModel {
             && roles.mapValues(Set.init) == other.roles.mapValues(Set.init)
     }
 
-    /// Whether these rules allow no more than those of a moment, and all that this moment and each later one allow.
+    /// Whether these rules allow at most what `moment` allows, and at least what `moment` and all later rules allow in
+    /// common.
     func isLimited(from moment: Self, by later: some Collection<Self>) -> Bool {
         let lasting = later.reduce(moment.grants) { $0.intersection($1.grants) }
         return (isEnabled || !moment.isEnabled) && lasting.isSubset(of: grants) && allowsNoMore(than: moment)
@@ -157,7 +158,7 @@ struct PermissionModel {
         }
         if isOutdated { return find("entry \(index) rejects a login of \(user.text) that no change has ended") }
         let isPermitted = !isEnabled || isRoot(user) || requirements.map { may(user, $0) } ?? false
-        // The model knows no single keys of registries.
+        // The model does not track individual registry keys.
         if !isPermitted, requirements?.contains(where: { $0.range == Self.registries }) == true,
             permissions(of: user).contains(where: { SystemKeyspace.contains($0.range.key) })
         {

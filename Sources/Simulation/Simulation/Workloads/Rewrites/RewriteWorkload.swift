@@ -10,13 +10,14 @@ final class RewriteWorkload: Workload {
     enum Event {
         case write
         case rewrite
-        /// The member has lost power by now, or keeps it.
+        /// Restarts the member if it has lost power by now, and otherwise cancels the power loss.
         case restart(Int)
     }
 
     private static let firstRequestID: UInt64 = 1 << 51
     private static let key = Array("~marker".utf8)
-    /// A marker is this and its number in two bytes. As the start of a value it is not the number of a key-value request.
+    /// A marker is this prefix and its number in two bytes. The prefix cannot be taken for the number of a key-value
+    /// request.
     private static let markerStart = Array("MARKER".utf8)
     /// More disk operations than most rewrites have.
     private static let crashOperationsMax = 80
@@ -81,7 +82,7 @@ final class RewriteWorkload: Workload {
         world.step(member, .requests([request]))
     }
 
-    /// Returns false if one is under way.
+    /// Returns false if a rewrite is already running.
     private func beginRewrite(at member: SimulatedMember) -> Bool {
         guard let process = member.process, !process.replica.isRewritingFiles else { return false }
         floors[member.index] = process.replica.state.view.compacted
@@ -92,7 +93,8 @@ final class RewriteWorkload: Workload {
 
     // MARK: Checks
 
-    /// S21: of the markers up to the compacted revision, only the last is in a file, also after a power loss.
+    /// S21: the member's files contain only the last of the markers up to the compacted revision, also after a power
+    /// loss.
     func checkFiles(of member: SimulatedMember) {
         finished.insert(member.index)
         // Damage can put old bytes anywhere.
