@@ -97,7 +97,7 @@ def restore(lab: Lab, cluster: Cluster) -> None:
         shutil.rmtree(member.directory / "member.old", ignore_errors=True)
         # These members are started with flags.
         for containing in ["member.old", "restore backup.db --name m1 --data-dir /var/lib/holdfast"]:
-            run(*next(commands(lab, "backup.md", containing, member)))
+            run(*next(commands(lab, "restore.md", containing, member)))
     cluster.start()
 
 

@@ -103,7 +103,7 @@ def test_majority_damaged(lab: Lab, damage: Message, not_created: Message) -> No
         deleted_segments(member)
         damage.expect_exit(member.launch())
     not_created.expect_exit(lost[0].launch("--force-new-cluster"))
-    # backup.md, "When most members are lost permanently".
+    # lost-quorum.md, "Start a new cluster from one member".
     stop(survivor.start("--force-new-cluster"))
     survivor.start()
     cluster.members = [survivor]

@@ -129,7 +129,7 @@ def replace(member: Member) -> None:
 
 
 def restore_in_place(cluster: Cluster, backup: Path) -> None:
-    """backup.md, "Restore into a new cluster"."""
+    """restore.md, "Restore into a new cluster"."""
     stop(*cluster)
     for member in cluster:
         member.files.rename(member.directory / "member.old")
