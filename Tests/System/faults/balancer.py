@@ -1,4 +1,4 @@
-"""Follows "One name for all members" of setup.md: a secure cluster behind HAProxy, whose members fail in turn."""
+"""Follows "One name for all members" of one-address.md: a secure cluster behind HAProxy, whose members fail in turn."""
 
 import json
 import os
@@ -12,14 +12,14 @@ from harness import ROOT, Endpoint, Lab, Process, attempt, expect, programs, run
 from harness.examples import example
 from harness.namespaces import Network, private_hosts, private_network
 
-PAGE = ROOT / "Sources/Manual/tasks/setup.md"
+PAGES = ROOT / "Sources/Manual/tasks"
 NAME, PROBE_PORT = "store.example", 2381
 # Long enough for a slow machine. The locks outlast it only if their renewals pass the balancer.
 TTL_SECONDS = 20
 
 
-def block(containing: str) -> str:
-    return str(example(PAGE, "text", containing))
+def block(containing: str, page: str = "one-address.md") -> str:
+    return str(example(PAGES / page, "text", containing))
 
 
 def as_operator(text: str) -> str:
@@ -32,9 +32,10 @@ class Machines:
     def __init__(self, lab: Lab) -> None:
         self.lab, self.network = lab, Network()
         self.addresses = {name: self.network.add_machine() for name in ["m1", "m2", "m3"]}
-        run("bash", "-ec", block("m1=").strip() + " --in-place")
+        run("bash", "-ec", block("m1=", "setup.md").strip() + " --in-place")
         self.members = {name: self.start(name) for name in self.addresses}
-        as_operator(block("auth enable") + block("cert issue") + "holdfast user passwd shop <<< secret")
+        as_operator(block("auth enable", "setup.md") + block("cert issue", "setup.md")
+                    + "holdfast user passwd shop <<< secret")
         as_operator(block("--balancer"))
         for name in self.addresses:
             self.members[name].stop()

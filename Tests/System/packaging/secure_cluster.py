@@ -13,7 +13,7 @@ from harness import ROOT, Lab, attempt, expect, run, skip, wait_until
 from harness.examples import example
 from harness.namespaces import Network, private_hosts, private_network
 
-PAGE = ROOT / "Sources/Manual/tasks/setup.md"
+PAGES = ROOT / "Sources/Manual/tasks"
 UNIT = "/usr/lib/systemd/system/holdfast.service"
 # rsync calls it as `ssh -l root HOST COMMAND`.
 SSH = """#!/bin/sh
@@ -67,8 +67,8 @@ def shell(text: str, user: str | None = "operator") -> str:
                environment={"HOLDFAST_TIMEOUT": "60s"})
 
 
-def block(containing: str) -> str:
-    return str(example(PAGE, "text", containing))
+def block(containing: str, page: str = "setup.md") -> str:
+    return str(example(PAGES / page, "text", containing))
 
 
 def is_healthy() -> bool:
@@ -107,13 +107,13 @@ def follow_page() -> None:
            [attempt("grep", "-r", "a secret value", path).returncode for path in ["default.holdfast", "fetched"]],
            [0, 1])
 
-    shell(block("cert show"))
+    shell(block("cert show", "renew-certificates.md"))
     for number in [1, 2, 3]:
         renewed = Path(f"prod/members/m{number}/server.crt").read_text()
         connect = f": | openssl s_client -connect 10.9.0.{number}:2379 -cert $HOLDFAST_CERT -key $HOLDFAST_CERT_KEY"
         wait_until(f"m{number} uses its new certificate", lambda text=renewed, call=connect: text in shell(call))
 
-    shell(block("m4="))
+    shell(block("m4=", "members.md"))
     shell(block("apt install").replace("1 2 3", "4"))
     shell("ssh root@10.9.0.4 systemctl enable --now --no-block holdfast")
     expect("a further member serves",
