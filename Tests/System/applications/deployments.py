@@ -189,7 +189,7 @@ class Database:
 
 def test_fenced_database(lab: Lab) -> None:
     """Two holders each add one to a counter. The old one is paused at each of its steps in turn."""
-    create, begin = blocks("locks.md", "sql")
+    create, begin = blocks("fence-database.md", "sql")
     with postgres(lab) as port:
         old, new, other = Database(port), Database(port), Database(port)
         other.run(f"{create} CREATE TABLE counter (value int, token bigint); INSERT INTO counter VALUES (5, 0);")
