@@ -37,7 +37,8 @@ public struct AlarmTable: Hashable, Sendable {
         }
     }
 
-    /// The same without an operator's alarm of ``Alarm/everyone``, which only stops the writes before a move to another cluster.
+    /// Like ``isCorrupt(_:)``, but ignores an operator's alarm of ``Alarm/everyone``. That alarm only stops writes
+    /// before a move to another cluster.
     public func doubtsData(of member: UInt64) -> Bool {
         raised.contains {
             $0.alarm.kind == .corrupt && ($0.alarm.member == member || ($0.alarm.member == Alarm.everyone && $0.isOwn))

@@ -49,7 +49,7 @@ extension KeyRange {
 }
 
 extension [UInt8] {
-    /// Its beginning in quotes. Bytes that are no text, or that could end the quotes, are escaped.
+    /// The first bytes in quotes. Bytes that are not text, or that could end the quotes, are escaped.
     var quoted: String {
         let shown = prefix(AuthLimits.nameBytesMax)
         let isText = String(validating: shown, as: UTF8.self) != nil

@@ -11,10 +11,11 @@ internal import MVCC
 public struct AuditLog: Sendable {
     public static let rangesMax = 64
 
-    /// No client's key begins like this.
+    /// The prefix of the records of access changes. No client's key begins with it.
     public static let accessPrefix = SystemKeyspace.prefix + Array("access/".utf8)
 
-    /// The newest changes of access. It has no settings that could turn it off, and is not among the ``ranges``.
+    /// The newest changes of access (users, roles and the like). This range cannot be disabled, and is not among the
+    /// ``ranges``.
     private(set) var access = AuditRange(
         AuditSettings(prefix: accessPrefix, milliseconds: AuditSettings.millisecondsMax, bytes: 4 << 20))
     /// In ascending order of prefixes.
@@ -40,7 +41,7 @@ public struct AuditLog: Sendable {
     /// Whether writes to this key are recorded.
     public func covers(_ key: [UInt8]) -> Bool { index.longest(of: key) != nil }
 
-    /// Call this before a command is executed.
+    /// Sets ``author``. Call this before a command is executed.
     mutating func attribute(to envelope: borrowing CommandEnvelope) {
         (author.user, author.origin) = (envelope.user.utf8, envelope.origin)
         guard let id = envelope.conditions.operation else { return author.requestID = [] }
@@ -100,7 +101,7 @@ public struct AuditLog: Sendable {
         return nil
     }
 
-    /// Deletes all records. Each range then has one that says who did it.
+    /// Deletes all records, then adds one record to each range that names the user who cleared it.
     mutating func clear(at time: UInt64, revision: Revision, as action: WriteRecord.Action? = nil) {
         for position in ranges.indices {
             droppedCount += ranges[position].count
@@ -245,7 +246,7 @@ public struct AuditLog: Sendable {
                 found.append(record)
                 bytes += encoded.count
             } else if name.starts(with: key), let action = WriteRecord(decoding: encoded)?.action {
-                // A gap may have begun before `since`.
+                // Recording may have been disabled since before `since`.
                 wasDisabled = wasDisabled || action == .disable || (action == .configure && since > 0)
             }
             (heads[range], examined) = (head(range), examined + 1)
@@ -290,7 +291,7 @@ public struct AuditLog: Sendable {
         makeIndex()
     }
 
-    /// Nil if no range has lost a record.
+    /// Encodes for each range the time of its newest record that was deleted early. Nil if no range has lost a record.
     func encodeLosses() -> [UInt8]? {
         guard ranges.contains(where: { $0.storedLostThrough > 0 }) else { return nil }
         var bytes: [UInt8] = []
@@ -322,7 +323,7 @@ public struct AuditLog: Sendable {
 }
 
 extension WriteRecord {
-    /// For a record of a compacted revision: without the values that the store no longer has.
+    /// This record without the values that the store no longer has. Its revision must be compacted.
     ///
     /// - Parameter erasedKey: replaces a key of which the store has no version.
     fileprivate func erased(keeping store: StoreView, key erasedKey: [UInt8]) -> WriteRecord {

@@ -10,11 +10,11 @@ public struct AuditRange: Sendable {
     private(set) var records = AuditRecords()
     /// The time of the oldest record.
     private var oldest = UInt64.max
-    /// So many of the oldest records are known to have no values.
+    /// The number of oldest records that are known to have no values.
     private var withoutValues = 0
     /// The time of the newest record that was deleted before its age; 0 if none was.
     public private(set) var lostThrough: UInt64 = 0
-    /// The same in snapshots, which have it from the level of ``OldFeature/reclaim`` on.
+    /// The value of `lostThrough` that snapshots store, from the level of ``OldFeature/reclaim`` on.
     private(set) var storedLostThrough: UInt64 = 0
 
     init(_ settings: AuditSettings) { self.settings = settings }
@@ -37,10 +37,10 @@ public struct AuditRange: Sendable {
         } while !reader.cursor.isAtEnd
     }
 
-    /// Deletes the records that are too old, and the oldest ones while all are too large. The newest may exceed the size alone.
-    /// Returns how many were deleted before their age.
+    /// Deletes the records that are too old, and the oldest ones while the range exceeds its size limit. The newest may
+    /// exceed the size alone. Returns how many were deleted before their age.
     ///
-    /// - Parameter sparesRecords: whether all values go, the oldest first, before a record does.
+    /// - Parameter sparesRecords: whether all values are deleted, the oldest first, before any record is.
     @discardableResult
     mutating func trim(at time: UInt64, sparesRecords: Bool) -> Int {
         expire(at: time)
@@ -57,7 +57,7 @@ public struct AuditRange: Sendable {
         while count > 0, isExpired(at: time) { removeOldest() }
     }
 
-    /// The new record has the time and the number of the old one, and no further values.
+    /// The new record must have the time and the number of the old one, and no additional values.
     mutating func replace(at position: Int, by record: WriteRecord) {
         bytes += records.replace(at: position, by: record)
     }

@@ -37,7 +37,7 @@ struct AuditRecords: Sendable {
         }
     }
 
-    /// Returns the length of its encoding.
+    /// Returns the length of the record's encoding.
     mutating func append(_ record: WriteRecord) -> Int {
         if chunks.isEmpty || chunks[chunks.count - 1].bytes.count >= Self.chunkBytes { beginChunk() }
         let (last, values) = (chunks.count - 1, record.encodedValues)
@@ -77,7 +77,7 @@ struct AuditRecords: Sendable {
         return growth + values.count - oldValues
     }
 
-    /// Returns the length of its encoding.
+    /// Returns the length of the removed record's encoding.
     mutating func removeFirst() -> Int {
         let slot = removed - chunks[0].first
         let bytes = chunks[0].range(slot).count + chunks[0].values[slot].count
@@ -87,7 +87,7 @@ struct AuditRecords: Sendable {
         return bytes
     }
 
-    /// The full chunk loses its spare capacity.
+    /// Begins a new chunk, and frees the spare capacity of the full one.
     private mutating func beginChunk() {
         if let last = chunks.indices.last { chunks[last].bytes = chunks[last].bytes.withUnsafeBytes { [UInt8]($0) } }
         chunks.append(Chunk(first: removed + count))

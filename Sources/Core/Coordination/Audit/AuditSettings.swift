@@ -6,12 +6,13 @@ public struct AuditSettings: Hashable, Sendable {
     public static let bytesMax: UInt64 = 1 << 40
 
     public var prefix: [UInt8]
-    /// Records are deleted at this age, in cluster time, and the oldest ones when all have this size.
+    /// The age limit of records, in cluster time. The oldest records are also deleted when the range reaches its size
+    /// limit.
     public var milliseconds: UInt64
     public var bytes: UInt64
     /// Whether records contain the new and the replaced value, which then outlive compactions.
     public var keepsValues = false
-    /// A range that is disabled gets no more records, and ends with its last one.
+    /// A disabled range gets no more records, and is removed when its last record expires.
     public var isEnabled = true
 
     /// Only in a command: the limit for the sizes of all ranges, which concurrent commands could otherwise exceed together.

@@ -1,7 +1,7 @@
 internal import Bytes
 public import MVCC
 
-/// The change of one key, or of the settings of a range, with who made it and when. It needs nothing else to be read.
+/// The change of one key, or of the settings of a range, with who made it and when. A record is self-contained.
 ///
 ///     cluster time (8) · number (8) · key · action (1) · flags (1) · revision · lease (8) · length of the value · user · request ID
 ///     · origin, value and replaced value, as the flags say

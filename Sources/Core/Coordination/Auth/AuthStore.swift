@@ -1,10 +1,11 @@
 public import Bytes
 internal import MVCC
 
-/// Users, roles and tokens, and whether authentication is enabled.
+/// Users, roles and auth tokens, and whether authentication is enabled.
 ///
-/// This is part of the replicated state. Only ``AuthCommand``s change it, and every change of users and roles raises ``revision``.
-/// Users and roles can be created while authentication is off; permissions are checked only while it is on.
+/// This is part of the replicated state. Only ``AuthCommand``s change it, and every change of users and roles raises
+/// ``revision``. Users and roles can be created while authentication is off; permissions are checked only while it is
+/// on.
 public struct AuthStore: Hashable, Sendable {
     public internal(set) var isEnabled = false
     public internal(set) var revision = AuthRevision.initial
@@ -34,7 +35,7 @@ public struct AuthStore: Hashable, Sendable {
         return place < roles.count && roles[place].name == role ? roles[place] : nil
     }
 
-    /// The token with this digest, if it has not expired at `time`.
+    /// The auth token with this digest, if it has not expired at `time`.
     public func token(_ digest: SHA256Digest, at time: UInt64) -> AuthToken? {
         guard let token = tokens[digest], token.expiry > time else { return nil }
         return token

@@ -1,5 +1,6 @@
-/// The format of a backup, version 1. The first release wrote whole backups in it. Now backups are snapshots of etcd, and
-/// this is the format of the part for which etcd has no place: see the module `EtcdFiles`. Integers are big-endian.
+/// The format of a backup, version 1. A backup is an etcd snapshot file, and this format holds the part of the state
+/// that etcd does not have: see the module `EtcdFiles`. Backups of the first release are entirely in this format.
+/// Integers are big-endian.
 ///
 ///     header (76 bytes) · the state, as ``StateSnapshotEncoder`` writes it · zeros to a multiple of 512
 ///     · SHA-256 of everything before (32 bytes)

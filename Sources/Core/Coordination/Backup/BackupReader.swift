@@ -25,7 +25,7 @@ public struct BackupReader: Sendable {
     /// The ``ClusterHistory/id``. It is known before the keys are read.
     public var historyID: UInt64? { decoder.historyID }
 
-    /// The same for the whole history.
+    /// The ``ClusterHistory``. It is known before the keys are read.
     public var history: ClusterHistory? { decoder.wholeHistory }
 
     /// Whether the file is already rejected, whatever bytes follow.

@@ -44,7 +44,7 @@ extension CoordinationState {
         let end = TopicEnd.highest(in: view)
         let puts = end > 1 ? [TopicEnd.storingDeleted(end)] : []
         let kept = VersionedStore(goingOnFrom: view, at: view.revision.next, deleting: others, putting: puts).view
-        // The tombstones go with the next revision.
+        // Advancing to a later revision drops the tombstones.
         let swept = kept.revision < revision ? VersionedStore(goingOnFrom: kept, at: revision, deleting: []).view : kept
         return swept.withoutUsersKeys
     }
@@ -77,7 +77,7 @@ extension CoordinationState {
         for id in ended { if let lease = leases[id] { table.insert(id, lease) } }
         table.attach(attached)
         replaceStore(with: view)
-        // etcd has no place for the record.
+        // etcd's files have no access record, so keep this cluster's.
         var auth = auth
         auth.record = self.auth.record
         auth.outdateLogins()

@@ -18,11 +18,12 @@ extension CoordinationState {
 
     /// This state as the start of another cluster, with higher revisions.
     ///
-    /// - The revision is higher by at least `raise`. The first leader raises it further with its ``TimeOfDay``, so the state has this
-    ///   release's feature level. Nothing before that revision can be read or watched.
-    /// - Tokens have ended.
-    /// - Unless `keepingLeases`, the leases of clients have ended. The keys that were attached to them are deleted, and their lock delays, quarantines and a ``Recovery`` begin.
-    /// - A key with a TTL has no client that was lost, and keeps the time that it had left.
+    /// - The revision is higher by at least `raise`. The first leader raises it further with its ``TimeOfDay``, so the
+    ///   state has this release's feature level. Nothing before that revision can be read or watched.
+    /// - Auth tokens are removed.
+    /// - Unless `keepingLeases`, the leases of clients have ended. The keys that were attached to them are deleted, and
+    ///   their lock delays, quarantines and a ``Recovery`` begin.
+    /// - A key with a TTL depends on no client, and keeps the time that it had left.
     ///
     /// See ``restoredAtSameRevision(from:)`` for everything else.
     public func restored(
@@ -70,11 +71,11 @@ extension CoordinationState {
             }
             table.insert(id, kept)
         }
-        // A mirror goes on after a move.
+        // A mirror continues after a move, and still needs the ended leases.
         if first == nil { table.endedKeyLeases = leases.endedKeyLeases }
         new.leases = table
         var restored = self
-        // The old cluster may have ended them since.
+        // The old cluster may have invalidated these auth tokens after the backup.
         if first != nil { restored.auth.tokens.removeAll() }
         restored.begin(new, at: time)
         // The first leader raises a counter that follows the time of day, unless the revisions stay.

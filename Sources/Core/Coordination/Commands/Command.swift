@@ -12,8 +12,9 @@ public enum Command: Hashable, Sendable {
     case grantLease(LeaseID, TimeToLive)
     /// Ends a lease and deletes its keys.
     case revokeLease(LeaseID)
-    /// Makes the tokens of a lease stale, and rejects its renewals. Its keys stay until it is revoked or expires, so the next holder
-    /// does not begin beside a former one that is still stopping. A lease that has no hold is revoked at once.
+    /// Makes the tokens of a lease stale, and rejects its renewals. Its keys stay until it is revoked or expires, so
+    /// the next holder does not start while the former one is still stopping. A lease without a lock, partition or
+    /// other hold is revoked at once.
     case breakLease(LeaseID)
     /// Renews each of the leases for its full TTL, counted from the entry's time stamp.
     /// This combines the keepalives of many clients, at most ``LeaseLimits/renewalsMax``.
@@ -24,7 +25,7 @@ public enum Command: Hashable, Sendable {
     case deferLeases(LeaseGracePeriod)
     /// Contains only the time stamp of its entry, so that cluster time advances without writes.
     case stamp
-    /// Dates the entries that follow, and completes the beginning of a history.
+    /// Maps cluster time to the time of day. The first one of a history also sets the history's ID and first revision.
     case timeOfDay(TimeOfDay)
     case alarm(AlarmChange)
     /// Automatic compaction by a member. No client can send this command.
@@ -53,7 +54,7 @@ public enum Command: Hashable, Sendable {
     /// A client's command with its origin, for the audit log. It comes before the user and the conditions.
     indirect case attributed(WriteOrigin, Command)
 
-    /// A change of users, roles or tokens.
+    /// A change of users, roles or auth tokens.
     indirect case auth(AuthCommand)
     /// A client's command with its user. Members add the user only while authentication is enabled, so that there is no cost without it.
     indirect case authorised(Principal, Command)

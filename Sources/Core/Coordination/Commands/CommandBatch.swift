@@ -5,11 +5,12 @@ public import Bytes
 ///     kind (1 byte) · version (1 byte) · commands, each after its length (varint)
 public enum CommandBatch {
     public static let commandsMax = 1_024
-    /// The bytes before the first command, and the most that each command takes beside its own.
+    /// The size of the header before the first command, and the maximum overhead of each command.
     public static let headerBytes = 2
     public static let overheadBytes = 5
 
-    /// Whether a command may share an entry: one that may have conditions. Members look for the others in the log, or tell them by their index.
+    /// Whether a command may be batched, which is true of commands that may have conditions. Members search the log for
+    /// the other kinds, or identify them by their index.
     public static func mayContain(_ command: ArraySlice<UInt8>) -> Bool {
         command.withUnsafeBytes { bytes in
             var reader = CommandReader(cursor: ByteCursor(bytes))

@@ -76,7 +76,7 @@ public struct CommandEnvelope: Sendable {
         }
     }
 
-    /// Only a client's command has conditions, a principal or an origin.
+    /// The error if a command that no client sends has conditions, a principal or an origin.
     private var misplacedPart: CommandDecodingError? {
         if !conditions.isEmpty, !command.mayHaveConditions,
             conditions.operation != nil || !command.isFencedAdministration
@@ -91,7 +91,7 @@ public struct CommandEnvelope: Sendable {
 extension CommandReader {
     /// Reads the kind and the version of a command.
     ///
-    /// - Parameter kind: that of the part before it, which is replaced.
+    /// - Parameter kind: on entry the kind of the preceding part, and on return the new kind.
     @inline(__always)
     fileprivate mutating func read(_ kind: inout CommandFormat.Kind?) -> CommandDecodingError? {
         guard let number: UInt8 = cursor.readBigEndian() else {

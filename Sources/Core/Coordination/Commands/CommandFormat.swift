@@ -72,13 +72,13 @@ enum CommandFormat {
         case consumerJoin = 85
         case batchCommit = 86
         case partitionUpdate = 76
-        /// Like ``policy``, it does not belong to a registry.
+        /// Like ``policy``, this kind does not belong to a registry.
         case quotaUpdate = 77
         case namespaceUpdate = 78
         case oneLock = 79
         case deadline = 80
         case key = 81
-        /// Like ``policy``, it does not belong to a registry.
+        /// Like ``policy``, this kind does not belong to a registry.
         case erase = 82
         case eraseMessage = 83
     }

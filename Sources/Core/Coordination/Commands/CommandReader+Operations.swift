@@ -8,7 +8,7 @@ extension CommandReader {
         let flags = try flags(Flags.all)
         let lease = flags & Flags.hasLease == 0 ? 0 : try bigEndian(Int64.self)
         return PutOperation(
-            // A lease keeps its keys.
+            // The lease table retains the key's array, so it cannot be reused.
             key: lease == 0 ? try bytes(reusing: &arrays) : try bytes(),
             value: try bytes(reusing: &arrays),
             lease: LeaseID(lease),

@@ -18,7 +18,8 @@ public enum Feature: CaseIterable, Sendable {
     case keyCommands
     /// The ``RevisionTimes`` are part of the state, and of its snapshots.
     case revisionTimes
-    /// The text of a named request ID identifies its request. It needs no expiry, and a repetition may have another one.
+    /// The text of a named request ID identifies its request. It needs no expiry, and a retry may have a different
+    /// expiry.
     case requestIDsByText
     /// Changes of users, roles, quotas, alarms and members carry their fencing tokens into the log, or to the leader.
     case fencedAdministration
@@ -39,14 +40,14 @@ public enum Feature: CaseIterable, Sendable {
     case tenants
     /// A partition group records how its consumers divide a topic (``ConsumerGroup``), and a commit can name the first message of its batch.
     case consumerGroups
-    /// The mark of a taken item passes the limits of space also if it has the name of its process.
+    /// The key that marks an item as taken is exempt from space limits even if its value names the worker's process.
     case longMarks
-    /// Followers tell each other that they miss the leader. Earlier releases cannot read that.
+    /// Followers report to each other that the leader is silent. Earlier releases cannot read these messages.
     case earlySuspicion
     /// A follower tells the leader that it has no clients, and then gets fewer messages. Earlier releases cannot read that.
     case idleFollowers
-    /// Logins and request IDs belong to one life of a user, and certificates can be revoked: `AccessRecord`. The audit log records changes
-    /// of access, and a mirror uses the users of its first site at once.
+    /// Logins and request IDs end when their user is deleted, and certificates can be revoked: `AccessRecord`. The
+    /// audit log records changes of access, and a mirror uses the users of its first site at once.
     case accessRecord
 
     /// The feature level that introduced it. It never changes after a release.

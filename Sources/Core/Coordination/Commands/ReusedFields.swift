@@ -13,10 +13,10 @@ struct ReusedFields: Sendable {
     /// Empty, for the encoding of a result.
     var result: [UInt8] = []
 
-    /// Fields that reuse their arrays, up to the length from which the store keeps the array of a value.
+    /// Fields for repeated use. Long values are not decoded into reused arrays, because the store retains their arrays.
     static var lasting: ReusedFields { ReusedFields(arrays: ReusedArrays(bytesMax: PutOperation.copiedValueBytesMax)) }
 
-    /// Takes the lists of a transaction that was applied.
+    /// Takes the lists of an applied transaction, to reuse their memory.
     @inline(__always)
     mutating func takeLists(of command: inout Command) {
         if case .transaction(let applied) = command { transaction = applied } else { return }
@@ -38,7 +38,7 @@ extension CommandReader {
         KeyRange(key: try bytes(reusing: &arrays), end: try bytes(reusing: &arrays))
     }
 
-    /// Reads bytes that are mostly those of the last command.
+    /// Reads bytes that usually equal those of the last command, and then reuses `last`.
     @inline(__always)
     mutating func bytes(cachedIn last: inout [UInt8]) throws(Malformed) -> [UInt8] {
         guard let bytes = cursor.readLengthPrefixedSlice() else { throw Malformed() }

@@ -42,12 +42,12 @@ public struct Deadline: Hashable, Comparable, Sendable {
         a.kind == b.kind ? KeyRange.precedes(a.name, b.name) : a.kind.rawValue < b.kind.rawValue
     }
 
-    /// When it needs an entry, or has to be looked at again; nil if nothing is left to end.
+    /// The time at which the deadline needs an entry, or must be checked again; nil if nothing is left to end.
     ///
     /// - Parameters:
     ///   - logged: the time of the last entry.
     ///   - now: the time that the next one would have.
-    ///   - timeOfDay: that at `logged`.
+    ///   - timeOfDay: the time of day at `logged`.
     func next(in store: StoreView, logged: UInt64, now: UInt64, timeOfDay: UInt64?) -> UInt64? {
         switch kind {
         case .delays:

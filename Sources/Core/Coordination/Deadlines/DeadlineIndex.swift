@@ -4,9 +4,10 @@
 
 internal import MVCC
 
-/// Each ``Deadline`` by the time at which it has to be looked at, which is never after it is due.
+/// Each ``Deadline`` by the time at which it must be checked, which is never after it is due.
 ///
-/// No entry depends on it: it only tells the leader what to propose. Every member keeps it, so that a new leader need not scan the keys.
+/// No entry depends on it: it only tells the leader what to propose. Every member keeps it, so that a new leader need
+/// not scan the keys.
 struct DeadlineIndex: Sendable {
     private var times: [Deadline: UInt64] = [:]
     private var heap = DeadlineHeap<Deadline>()
@@ -36,12 +37,12 @@ struct DeadlineIndex: Sendable {
         add(deadline, at: 0)
     }
 
-    /// Minimum times may end earlier now.
+    /// Schedules all lock delays for a check, because a new time of day can end their minimum times earlier.
     mutating func noteTimeOfDay() {
         for deadline in times.keys.filter({ $0.kind == .delays }).sorted() { add(deadline, at: 0) }
     }
 
-    /// An earlier time stays.
+    /// Schedules a check of the deadline at `time`, unless an earlier check is scheduled.
     mutating func add(_ deadline: Deadline, at time: UInt64) {
         guard deadline.kind != .sweep else { return sweeps.hasChanged = true }
         guard times[deadline].map({ time < $0 }) ?? true else { return }
@@ -82,7 +83,7 @@ extension CoordinationState {
             }
             let timeOfDay = history.unixNanoseconds(at: time)
             guard let next = deadline.next(in: view, logged: time, now: now, timeOfDay: timeOfDay) else { continue }
-            // Names end by the time of any entry.
+            // Reservations, blocks and quarantines need no entry of their own: the time stamp of any entry ends them.
             if next <= now, deadline.kind != .names { due.append(deadline) }
             deadlines.add(deadline, at: next <= now ? now + Self.retryNanoseconds : next)
         }

@@ -95,7 +95,7 @@ extension CoordinationState {
 
     private static let emptyRevision = MVCC.Operation.put(PutOperation(key: Reclaim.revisionKey, value: []))
 
-    /// It replaces one that is under way, and so does that one's work too.
+    /// A new erasure replaces one that is under way, and so must also do that erasure's work.
     private func newErasure(erasesAudit: Bool) -> PendingErasure {
         PendingErasure(at: revision, erasesAudit: erasesAudit || erasing?.erasesAudit == true)
     }
@@ -168,7 +168,7 @@ extension CoordinationState {
         }
     #endif
 
-    /// Does nothing if more is compacted already.
+    /// Compacts the users' keys, unless they are already compacted further.
     private mutating func compactUsers(before floor: Revision) {
         _ = store.apply(.compact(Compaction(revision: floor)), leaseExists: { _ in false })
     }

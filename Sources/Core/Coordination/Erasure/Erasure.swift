@@ -55,11 +55,11 @@ public struct ErasureCommand: Hashable, Sendable {
 
 /// How far an erasure has come. It is not a key, as the record of a `Sweep` is, because a compaction of etcd's clients takes no revision.
 struct PendingErasure: Hashable, Sendable {
-    /// In their order. Each removes copies of what the earlier ones have deleted.
+    /// The stages, in order. Each removes copies of what the earlier ones have deleted.
     enum Stage: UInt8, Sendable {
         /// Finishes the sweeps of ``HiddenKeys``.
         case hiddenKeys
-        /// Hides the blocks of the names that the journal shows as released.
+        /// Hides the blocks of the names that the registry journal shows as released.
         case blocks
         case quarantines
         /// Deletes the claims and blocks that have ended, and outdated keys of their index.

@@ -71,7 +71,8 @@ extension KeyRange {
 
 /// Each of these returns the cost of its work.
 extension ClaimChanges {
-    /// A block does not say whose name it was. So other blocks count as the operator's own words, and stay readable.
+    /// Hides the blocks of the names that a record of the registry journal shows as released. A block does not record
+    /// its owner, so all other blocks count as words that the operator chose, and stay readable.
     fileprivate mutating func hideBlocks(releasedIn record: TopicMessage) -> Int {
         let payload = Array(record.payload)
         return AuditRecord.keys(in: payload).reduce(0) { cost, key in
@@ -101,7 +102,8 @@ extension ClaimChanges {
         return 16 * reasons.count
     }
 
-    /// Deletes a key of the index of ends if it is due, or if its block ends at another time. What has ended goes with it.
+    /// Deletes a key of the index of ends if it is due, or if its block ends at another time. A claim or block that has
+    /// ended is deleted too.
     fileprivate mutating func clear(dueKey key: [UInt8]) -> Int {
         guard let namespace = ClaimName.namespace(ofDueKey: key) else { return 0 }
         let name = ClaimName(ofDue: key, in: namespace)

@@ -1,6 +1,6 @@
 internal import MVCC
 
-/// Shortens the stored results that have deleted keys or released names. What a request has done stays known.
+/// Removes deleted keys and released names from stored results. The outcome of each request stays known.
 struct ResultEraser {
     let store: StoreView
     let time: UInt64
@@ -28,7 +28,8 @@ struct ResultEraser {
 
     private func isKept(_ read: KeyValue) -> Bool { store.hasVersion(of: read.key, at: read.modified) }
 
-    /// A reason is a sentence, in which names cannot be found. Those of limits have none.
+    /// Replaces the reason, which is free text and may contain a name. The reasons of limit errors contain none, and
+    /// stay.
     private static func withoutReason(_ error: RegistryError) -> RegistryError {
         var error = error
         if error.code != .limit { error.reason = reason }

@@ -7,7 +7,8 @@ public import MVCC
 public struct EtcdLockAcquisition: Hashable, Sendable {
     public enum Aim: Hashable, Sendable {
         case lock
-        /// Leadership of an election, with the value to announce. A candidate that already exists announces the new value.
+        /// A candidacy in an election, with the value to announce. A candidate that already exists announces the new
+        /// value.
         case leadership(value: [UInt8])
     }
 

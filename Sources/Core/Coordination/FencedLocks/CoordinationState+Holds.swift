@@ -5,7 +5,8 @@
 internal import Bytes
 internal import MVCC
 
-/// A *hold* is a lock, a leadership, a partition or an item of a queue: something that a second client must not work on at the same time.
+/// A *hold* is something that only one client may work on at a time: a lock, a won election, a partition or an item of
+/// a queue.
 extension CoordinationState {
     /// Prepares the holds that a client is about to take by creating keys. Returns an error if it may not.
     @inline(never)
@@ -15,7 +16,8 @@ extension CoordinationState {
             guard put.lease != .none, let lease = leases[put.lease] else { return }
             if let queue = EtcdLockQueue(key: put.key, of: put.lease) {
                 guard view.get(put.key) == nil else { return }
-                // Services and barriers have keys of this form too. Those of etcd's clients are plain puts, and ours have a request ID.
+                // Services and barriers have keys of this form too. But etcd's clients write those with plain puts, and
+                // Holdfast's clients with a request ID.
                 let isOfRecipe = isInTransaction && underWay == nil
                 if isInTransaction || put.value.isEmpty { noteHold(for: lease.timeToLive.milliseconds) }
                 let locks = locks(at: time(at: place))

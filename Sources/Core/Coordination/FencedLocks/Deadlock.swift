@@ -4,7 +4,8 @@
 
 internal import MVCC
 
-/// Holders that wait for each other in a cycle. The code under a lock is taken to wait for each lock that it has requested.
+/// Holders that wait for each other in a cycle. The code under a lock is assumed to wait for each lock that it has
+/// requested.
 public struct Deadlock: Hashable, Sendable {
     /// A holder, which waits for what the next one holds. The last one waits for the first.
     public struct Holder: Hashable, Sendable {
@@ -27,7 +28,7 @@ extension LockView {
         var enclosing: [Int64]
         /// The tokens of the holders of its queue.
         var holders: [Int64]
-        /// Whether it is enough that any one of these leaves.
+        /// Whether the wait ends as soon as any one of the holders leaves.
         var needsOne: Bool
 
         func isStuck(_ stuck: Set<Int64>) -> Bool {
@@ -35,11 +36,12 @@ extension LockView {
         }
     }
 
-    /// In the same order on all members.
+    /// The cycles, in the same order on all members.
     public var deadlocks: [Deadlock] {
         var waits = nestedWaits
         var stuck: Set<Int64> = []
-        // A holder is stuck if a request under it is. Whatever can end is taken away, until only cycles and their victims are left.
+        // A holder is stuck if a request that it made under its lock is stuck. Remove the waits that can end, until
+        // only cycles and the waits behind them remain.
         while case let enclosing = Set(waits.flatMap(\.enclosing)), enclosing != stuck {
             stuck = enclosing
             waits.removeAll { !$0.isStuck(stuck) }
@@ -81,7 +83,7 @@ extension LockView {
             let isBehindOtherMode =
                 table.records[wait.name.bytes]?.firstEntry { $0 != mode }?.token ?? .max < wait.token
             let needsOne = mode.holdersMax > 1 && !isBehindOtherMode && ahead.count == mode.holdersMax
-            // A free permit, or one of a broken lease, is only a matter of time.
+            // A permit that is free, or that belongs to a broken lease, will be granted eventually.
             let isPassing = mode != .exclusive && !isBehindOtherMode && !needsOne
             return NestedWait(
                 name: wait.name, token: wait.token, enclosing: enclosing, holders: isPassing ? [] : ahead,
@@ -89,7 +91,7 @@ extension LockView {
         }
     }
 
-    /// The tokens of all that hold a lock, or that of the leader.
+    /// The tokens of all holders of a lock, or the token of an election's winner.
     public func holders(of name: LockName) -> [Int64] {
         var count = 2
         while true {

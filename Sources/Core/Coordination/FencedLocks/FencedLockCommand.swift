@@ -3,11 +3,12 @@ public import MVCC
 
 /// A request to a fenced lock.
 public enum FencedLockCommand: Hashable, Sendable {
-    /// Adds an entry for a lease. A lease has at most one entry in a queue: a repeated request returns the existing one.
+    /// Adds an entry for a lease. A lease has at most one entry in a queue: a retry returns the existing one.
     case acquire(FencedLockRequest)
     /// Removes the entry with this token, whether it holds the lock or waits.
     case release(FencedLockQueue, token: Int64)
-    /// Keeps the place of this holder taken for a time, also if it is released or its lease ends. With 0, ends its time and delay; with the token 0, those of all holders.
+    /// Keeps this holder's place in the lock occupied for a minimum time, even if it is released or its lease ends. 0
+    /// milliseconds end its minimum time and its delay; with token 0, those of all holders.
     case keep(FencedLockQueue, token: Int64, milliseconds: UInt64)
     case take(LockTake)
     case leave(LockLeave)
@@ -32,7 +33,7 @@ public enum FencedLockCommand: Hashable, Sendable {
         }
     }
 
-    /// The lease for which it adds entries, and their delay.
+    /// The lease for which the command adds entries, and their lock delay.
     var entering: (lease: LeaseID, delayMilliseconds: UInt64)? {
         switch self {
         case .acquire(let request): (request.lease, request.delayMilliseconds)
@@ -70,7 +71,8 @@ public struct LockLeave: Hashable, Sendable {
     public var beginsDelay = false
     /// Whether the lease ends too, unless something else is attached to it.
     public var endsLease = false
-    /// Whether entries that hold stay. Another call with the same lease may have returned with the lock.
+    /// Whether entries that already hold the lock are kept. Another call with the same lease may have returned with the
+    /// lock.
     public var sparesHolder = false
 
     public init(_ names: [LockName], token: Int64) { (self.names, self.token) = (names, token) }

@@ -5,7 +5,7 @@ internal import MVCC
 ///
 /// Its token is the revision at which it was added. So of two entries the later one has the higher token, also across restores.
 public struct FencedLockEntry: Hashable, Sendable {
-    /// With which other entries an entry can hold the lock.
+    /// Which other entries may hold the lock at the same time.
     public enum Mode: Hashable, Sendable {
         case exclusive
         /// With others that are also shared.
@@ -56,7 +56,7 @@ public struct FencedLockEntry: Hashable, Sendable {
 }
 
 extension FencedLockEntry.Mode {
-    /// Only entries of one mode hold a lock together, and at most so many.
+    /// The maximum number of simultaneous holders. All of them must have the same mode.
     var holdersMax: Int {
         switch self {
         case .exclusive: 1

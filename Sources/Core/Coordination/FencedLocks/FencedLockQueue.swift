@@ -88,7 +88,8 @@ public struct FencedLockQueue: Hashable, Sendable {
         delays.all.filter { $0.end > time && store.get(key(of: $0.token)) == nil }
     }
 
-    /// They come before all entries. Each has taken the place of a holder, so the other holders stay.
+    /// The delays as entries that precede all others. Each occupies only its own holder's place, so the other holders
+    /// keep the lock.
     func formerHolders(_ delays: LockDelays, in store: StoreView, at time: UInt64) -> [FencedLockEntry] {
         self.delays(delays, in: store, at: time).map { delay in
             #if Mutations

@@ -12,18 +12,19 @@ internal import MVCC
 /// An end alone keeps every entry from holding the lock.
 public struct LockDelays: Hashable, Sendable {
     public struct Delay: Hashable, Sendable {
-        /// That of the holder. It is 0 for shared holders, because one delay stands for all of them.
+        /// The former holder's token. It is 0 for shared holders, because one delay stands for all of them.
         public var token: Int64
         public var mode: FencedLockEntry.Mode
-        /// In cluster time.
+        /// When the delay ends, in cluster time.
         public var end: UInt64
-        /// The same without the minimum time.
+        /// When the lock delay alone ends, ignoring the minimum time.
         public var delayEnd: UInt64 = 0
         /// The end of the minimum time in nanoseconds since 1970; 0 if there is none. Cluster time stands still in an outage, but the
         /// period of a job does not.
         public var minimumEnd: UInt64 = 0
 
-        /// The earlier of the two ends of the minimum time counts.
+        /// When the delay ends. The minimum time has an end in cluster time and one as a time of day, and the earlier
+        /// one counts.
         public func end(at time: UInt64, timeOfDay: UInt64?) -> UInt64 {
             guard minimumEnd != 0, let timeOfDay else { return end }
             return min(end, max(delayEnd, time + min(minimumEnd - min(minimumEnd, timeOfDay), .max - time)))
@@ -31,7 +32,7 @@ public struct LockDelays: Hashable, Sendable {
     }
 
     public private(set) var all: [Delay] = []
-    /// False for a value that is only an end.
+    /// False if the stored value is only an end, without the delays of single holders.
     private(set) var isPerHolder = false
 
     init() {}
@@ -63,16 +64,16 @@ public struct LockDelays: Hashable, Sendable {
         return bytes
     }
 
-    /// When the last one ends; 0 if there is none.
+    /// When the last delay ends; 0 if there is none.
     public var end: UInt64 { all.map(\.end).max() ?? 0 }
 
-    /// When the next one ends.
+    /// When the next delay ends.
     public func nextEnd(after time: UInt64) -> UInt64? { all.map(\.end).filter { $0 > time }.min() }
 
     /// Keeps the place of a holder taken for at least this time after `time`, and drops the delays that have ended.
     ///
     /// - Parameters:
-    ///   - timeOfDay: that at `time`, for a minimum time.
+    ///   - timeOfDay: the time of day at `time`, for a minimum time.
     ///   - isPerHolder: false below ``OldFeature/delayPerHolder``.
     mutating func add(
         of holder: FencedLockEntry, milliseconds: UInt64, after time: UInt64, timeOfDay: UInt64? = nil,
@@ -104,7 +105,8 @@ public struct LockDelays: Hashable, Sendable {
         }
     }
 
-    /// Takes the time of outages off the minimum times. Returns whether one has changed.
+    /// Shortens the minimum times by the length of outages, during which cluster time stood still. Returns whether one
+    /// has changed.
     mutating func shortenMinimumTimes(at time: UInt64, timeOfDay: UInt64?) -> Bool {
         #if Mutations
             if hasMutation(.minimumTimeWaitsForOutage) { return false }
@@ -116,7 +118,7 @@ public struct LockDelays: Hashable, Sendable {
 }
 
 extension RegistryView {
-    /// The delays that begin when the entries with these keys leave: those that holders and leaders have requested.
+    /// The delays that begin when the entries with these keys leave: those that holders and winners have requested.
     func delays(after keys: [[UInt8]]) -> [PutOperation] {
         let isPerHolder = allows(.delayPerHolder)
         var changed: [FencedLockQueue: LockDelays] = [:]

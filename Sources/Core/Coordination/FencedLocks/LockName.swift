@@ -50,7 +50,7 @@ public enum LockName: Hashable, Sendable {
         return (.election(EtcdLockQueue(name)), key.suffix(8).reduce(0) { $0 << 8 | Int64($1) })
     }
 
-    /// Such a key follows the candidate's own, so it needs no permission.
+    /// Whether the key stores a candidate's entry. It belongs to the candidate's own key, so it needs no permission.
     static func isCandidate(_ key: [UInt8]) -> Bool {
         key.count >= candidates.count + 8 && key.starts(with: candidates)
     }
@@ -63,7 +63,8 @@ public enum LockName: Hashable, Sendable {
         }
     }
 
-    /// Leaders of 0.3.0 hold a lock with this prefix, so their delays are in the same record.
+    /// With the clients of 0.3.0, an election's winner holds a lock with this prefix. Elections store their delays in
+    /// that lock's record.
     public static let electionDelays = Array("holdfast/elections/".utf8)
 
     /// The queue whose delays have this key; nil for other keys.

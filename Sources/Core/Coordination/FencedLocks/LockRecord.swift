@@ -1,12 +1,12 @@
 internal import MVCC
 
-/// Who holds the lock and the election of one name, and who waits for them. Whoever is first in its lines holds.
+/// The holders and waiters of the lock and the election with one name. The oldest entry holds.
 struct LockRecord: Sendable {
     /// The entries of the lock, by their modes. A lock has at most three modes at a time.
     private(set) var entries: [(mode: FencedLockEntry.Mode, line: TicketLine)] = []
     /// All keys of etcd's form below the name.
     var keys = TicketLine()
-    /// Those that did not come by a ``LockTake``. Their clients may see nothing but keys.
+    /// The keys that were not created by a ``LockTake``. Their clients may see only keys, and not the lock's entries.
     var foreignKeys = TicketLine()
     /// The foreign keys that are also in the queue of the lock: they have no value, and were never changed.
     var lockKeys = TicketLine()

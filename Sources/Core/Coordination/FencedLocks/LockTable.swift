@@ -1,9 +1,11 @@
 internal import Bytes
 internal import MVCC
 
-/// The ``LockRecord`` of each name. The entry that changes a queue moves its record, whichever client has sent it.
+/// The ``LockRecord`` of each name. Every log entry that changes a queue updates its record, whichever client has sent
+/// it.
 ///
-/// It follows from the keys, so it is in no snapshot, and is the same whenever a member has built it. ``LockView`` reads it.
+/// The table is derived from the keys, so it is in no snapshot, and is the same whenever a member builds it.
+/// ``LockView`` reads it.
 public struct LockTable: Sendable {
     private(set) var records: [[UInt8]: LockRecord] = [:]
     /// For each entry that was requested under other locks: their tokens.
@@ -18,7 +20,7 @@ public struct LockTable: Sendable {
     /// The names whose stand-ins may have ended. The same entry deletes these.
     private(set) var unsettled: Set<[UInt8]> = []
 
-    /// For the calls that wait.
+    /// Recent changes, which wake the calls that wait for a lock.
     public private(set) var changes = LockChanges()
 
     struct NamedToken: Hashable, Sendable {
@@ -48,7 +50,7 @@ public struct LockTable: Sendable {
 
     var hasInheritedKeys: Bool { records.values.contains { !$0.inheritedKeys.isEmpty } }
 
-    /// Whether a change of a user's key may concern a queue. It is fast for all others.
+    /// Whether a change of a user's key may affect a queue. Returns quickly for unrelated keys.
     @inline(__always)
     func concerns(_ change: ChangeSummary, of key: [UInt8]) -> Bool {
         if let lease = change.current?.lease, EtcdLockQueue.isEntry(key, of: lease) { return true }
@@ -65,7 +67,7 @@ public struct LockTable: Sendable {
 
     /// The entries of a lease that is broken no longer hold or wait.
     mutating func noteBreak(of lease: LeaseID, _ attached: LeasedKeys, in store: StoreView) {
-        // So many changes are not kept.
+        // More changes than the list keeps. Reset it, so that readers check all queues.
         guard attached.count(of: lease) <= LockChanges.keptMax else { return changes = LockChanges() }
         for key in attached.keys(of: lease) {
             if let (name, token) = LockName.entry(ofKey: key) { changes.add(name.bytes, token) }
@@ -132,9 +134,10 @@ public struct LockTable: Sendable {
     }
 }
 
-/// The latest changes of queues. They are not part of the state: each member keeps those that it has applied itself.
+/// The latest changes of queues. They are not part of the state: each member records only the changes that it has
+/// applied.
 public struct LockChanges: Sendable {
-    /// How far a reader has come.
+    /// A reader's position in the changes.
     public struct Position: Sendable {
         fileprivate var origin: Origin?
         fileprivate var count = 0
@@ -164,7 +167,8 @@ public struct LockChanges: Sendable {
         return end
     }
 
-    /// Each with the token of the entry that has changed, or 0. Nil if any queue may have changed.
+    /// The queues that have changed since `position`, each with the token of the changed entry, or 0. Nil if any queue
+    /// may have changed.
     public func since(_ position: Position) -> [(name: [UInt8], token: Int64)]? {
         guard position.origin === origin, (dropped...dropped + kept.count).contains(position.count) else { return nil }
         return Array(kept[(position.count - dropped)...])
@@ -172,13 +176,14 @@ public struct LockChanges: Sendable {
 }
 
 extension CoordinationState {
-    /// Builds what follows from the keys and leases, after these have been replaced.
+    /// Rebuilds the indexes that are derived from keys and leases, after these were replaced.
     mutating func buildIndexes() {
         lockTable = LockTable(in: view, leases.attached, movedAt: history.inheritsLocksThrough)
         deadlines = DeadlineIndex(in: view)
     }
 
-    /// Call this when the keys and leases have come from etcd. There our clients take etcd's locks in place of fenced ones.
+    /// Call this when the keys and leases have come from etcd. On etcd, Holdfast's clients take etcd's locks instead of
+    /// fenced locks.
     mutating func inheritLocks() {
         history.inheritsLocksThrough = revision
         buildIndexes()

@@ -5,7 +5,7 @@
 internal import Bytes
 public import MVCC
 
-/// Whether an entry holds its lock, or leads.
+/// Whether an entry holds its lock, or has won its election.
 public enum LockStanding: Hashable, Sendable {
     case holds
     /// The number of entries ahead of it, where all keys of etcd's form count as one; 0 if it waits only for a time.
@@ -14,9 +14,10 @@ public enum LockStanding: Hashable, Sendable {
     case gone
 }
 
-/// Says who holds what at one moment. Grants, fencing tokens, calls that wait and listings all ask it.
+/// Determines the holders of all locks and elections at one moment. Grants, fencing checks, waiting calls and listings
+/// all use it.
 ///
-/// No answer about one entry takes longer with more holders or waiters.
+/// The cost of a query about one entry does not grow with the number of holders or waiters.
 public struct LockView: Sendable {
     let table: LockTable
     let store: StoreView
@@ -31,7 +32,7 @@ public struct LockView: Sendable {
         return leases.isBroken(lease) ? .gone : standing
     }
 
-    /// None if the entry is gone.
+    /// The lease of the entry; `.none` if the entry is gone.
     public func lease(of token: Int64, in name: LockName) -> LeaseID { place(of: token, in: name).lease }
 
     /// Like ``standing(of:in:)``, except that an entry whose lease is broken keeps its place. So does a candidate with a delay whose key is deleted.
@@ -55,7 +56,7 @@ public struct LockView: Sendable {
         }
     }
 
-    /// For an entry of the lock, or for the next one.
+    /// The standing of an entry of the lock, which may be one that is about to be added.
     func standing(of own: FencedLockEntry, in queue: FencedLockQueue, _ delays: LockDelays) -> LockStanding {
         let record = table.records[queue.name]
         let isFirst = record?.firstEntry { _ in true }?.token ?? .max >= own.token
@@ -78,7 +79,7 @@ public struct LockView: Sendable {
         return !record.inheritedKeys.isEmpty || (isOneLock && record.lockKeys.hasAny(before: token))
     }
 
-    /// For a key of etcd's form, or for the next one.
+    /// The standing of a key of etcd's form, which may be one that is about to be created.
     func standing(ofKey token: Int64, in queue: EtcdLockQueue) -> LockStanding {
         if let record = table.records[queue.name] {
             if record.keys.hasAny(before: token) || record.delayedCandidates.hasAny(before: token) {
@@ -123,7 +124,7 @@ public struct LockView: Sendable {
     /// The names that have keys of etcd's form, in no order.
     public var namesWithKeys: some Sequence<[UInt8]> { table.records.lazy.filter { !$0.value.keys.isEmpty }.map(\.key) }
 
-    /// The key that leads an election, or holds the lock of etcd's clients.
+    /// The key of an election's winner, or of the holder of an etcd lock.
     public func leader(of queue: EtcdLockQueue) -> KeyValue? {
         guard let first = table.records[queue.name]?.keys.first,
             standing(of: first.token, in: .election(queue)) == .holds

@@ -5,11 +5,12 @@
 internal import Bytes
 internal import MVCC
 
-/// A key below a name that stands for what etcd's clients cannot see: earlier entries of the lock, delays, and a ``Recovery``.
+/// A placeholder key below a lock's name. It represents what etcd's clients cannot see: earlier entries of the fenced
+/// lock, delays, and a ``Recovery``.
 ///
-/// These clients wait for all keys below the name with a lower create revision. So a stand-in gets a revision of its own, just before
-/// one of their keys is created. It exists only while it stands for something, and one of their keys is behind it.
-/// No client can remove it.
+/// etcd's clients wait for all keys below the name with a lower create revision. So a stand-in gets a revision of its
+/// own, just before one of their keys is created. It exists only while it represents something and one of their keys
+/// waits behind it. No client can remove it.
 public struct StandIn: Hashable, Sendable {
     public var name: [UInt8]
     /// Its create revision.
@@ -17,7 +18,7 @@ public struct StandIn: Hashable, Sendable {
 
     /// Keys of the registries record the stand-ins, because these have no lease by which they could be found.
     public static let records = SystemKeyspace.prefix + Array("stand-in/".utf8)
-    /// With the second slash, clients of 0.3.0 take it for no candidate.
+    /// The second slash keeps clients of 0.3.0 from mistaking a stand-in for a candidate.
     private static let middle = Array("/holdfast/".utf8)
     private static let digitCount = 16
 
@@ -34,13 +35,13 @@ public struct StandIn: Hashable, Sendable {
         return KeyRange(key: records + range.key, end: end)
     }
 
-    /// The end of a lease would remove it.
+    /// The error for attaching a stand-in to a lease, whose end would delete it.
     static let takesNoLease = RegistryError(
         .exists, "this key stands for the holders of a lock, and cannot have a lease")
 
     public init(_ name: [UInt8], token: Int64) { (self.name, self.token) = (name, token) }
 
-    /// Nil unless the key has the form of one.
+    /// Nil unless the key has the form of a stand-in.
     public init?(key: [UInt8]) {
         let start = key.dropLast(Self.digitCount)
         guard start.suffix(Self.middle.count).elementsEqual(Self.middle),
@@ -60,8 +61,8 @@ extension LockView {
     /// Whether a key that is about to be created below the name needs a new stand-in before it.
     ///
     /// - Parameters:
-    ///   - isOfLock: whether it has no value.
-    ///   - isOfRecipe: whether it is known to be that of a lock or an election, which a recovery delays.
+    ///   - isOfLock: whether the key has no value.
+    ///   - isOfRecipe: whether the key is known to belong to a lock or an election, which a recovery delays.
     func needsStandIn(below queue: EtcdLockQueue, isOfLock: Bool, isOfRecipe: Bool) -> Bool {
         let record = table.records[queue.name] ?? LockRecord()
         let last = record.standIns.last?.token ?? 0
@@ -129,7 +130,8 @@ extension CoordinationState {
         settleStandIns(at: place)
     }
 
-    /// A client's deletion of a stand-in is a break. The key stays, so that etcd's clients wait for the former holder as ours do.
+    /// Keeps a client's write from deleting stand-ins. Such a deletion breaks the leases that the stand-in represents
+    /// instead, so that etcd's clients wait for the former holder as Holdfast's clients do.
     @inline(never)
     mutating func spareStandIns(from request: WriteRequest) {
         let found: [StandIn] =
@@ -144,7 +146,7 @@ extension CoordinationState {
         store.spared = found.isEmpty ? nil : SparedKeys(Set(found.map(\.key)))
     }
 
-    /// Call this when the write is complete.
+    /// Breaks the leases of the stand-ins that a write tried to delete. Call this when the write is complete.
     @inline(never)
     mutating func breakSparedStandIns() {
         let reached = store.spared.take()?.reached.sorted(by: KeyRange.precedes).compactMap(StandIn.init(key:)) ?? []
@@ -166,7 +168,7 @@ extension CoordinationState {
         return found.flatMap(locks.leases(representedBy:))
     }
 
-    /// In whichever branch of a transaction.
+    /// The stand-ins that the operation may delete, in either branch of a transaction.
     private func standIns(deletedBy operation: MVCC.Operation) -> [StandIn] {
         switch operation {
         case .deleteRange(let delete):

@@ -10,7 +10,7 @@ public struct Ticket: Hashable, Comparable, Sendable {
 
 /// Tickets in ascending order. Adding the newest and removing any take logarithmic time on average.
 struct TicketLine: Sendable {
-    /// The first from `head` on, and the last, are present.
+    /// Removed tickets are only marked. The slot at `head` and the last slot are always present.
     private var slots: [(ticket: Ticket, isPresent: Bool)] = []
     private var head = 0
     private(set) var count = 0
@@ -19,10 +19,10 @@ struct TicketLine: Sendable {
     var first: Ticket? { isEmpty ? nil : slots[head].ticket }
     var last: Ticket? { slots.last?.ticket }
 
-    /// Whether it has a lower token.
+    /// Whether any ticket has a lower token.
     func hasAny(before token: Int64) -> Bool { first.map { $0.token < token } ?? false }
 
-    /// Whether it has a higher token.
+    /// Whether any ticket has a higher token.
     func hasAny(after token: Int64) -> Bool { last.map { $0.token > token } ?? false }
 
     /// Those with this token or a higher one.

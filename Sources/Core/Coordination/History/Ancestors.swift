@@ -5,12 +5,12 @@ public import MVCC
 public struct Ancestors: Hashable, Sendable {
     public struct Ancestor: Hashable, Sendable {
         public let id: UInt64
-        /// That of its backup.
+        /// The revision of the backup that was restored.
         public let revision: Revision
         let timelines: Timelines
-        /// Whether all restores since have kept the revisions.
+        /// Whether all restores since have kept the revisions. Such a restore is called a *move*.
         var isMoved = true
-        /// Whether the next restore has kept them, and a later one has not.
+        /// Whether the restore that ended this history kept the revisions, and a later restore did not.
         var wasMoved = false
 
         /// False if the reader has seen other changes than the backup has, or later ones whose numbers a move has used again.
@@ -36,12 +36,12 @@ public struct Ancestors: Hashable, Sendable {
 
     subscript(cursor: Cursor) -> Ancestor? { all.last { cursor.isOf(history: $0.id) } }
 
-    /// Whether a restore has left that history before this revision.
+    /// Whether the given history was restored from a backup that is older than this revision.
     public func lack(_ revision: Revision, of history: UInt64) -> Bool {
         all.contains { $0.id == history && $0.revision < revision }
     }
 
-    /// Those of a second site that takes over from the history of the cursor, with a copy of this revision.
+    /// The ancestors of a second site that takes over from the cursor's history, with a copy at this revision.
     static func takingOver(from source: Cursor, at revision: Revision) -> Ancestors {
         let ids = source.origin == source.history ? [source.history] : [source.origin, source.history]
         return Ancestors(
@@ -50,12 +50,12 @@ public struct Ancestors: Hashable, Sendable {
             })
     }
 
-    /// The history of the bookmark, or else the last one, if only moves have led from it to this one.
+    /// The bookmark's ancestor, or else the latest one, provided that all restores since have kept the revisions.
     public func moved(since bookmark: Cursor?) -> Ancestor? {
         [bookmark.flatMap { self[$0] }, all.last].compactMap(\.self).first(where: \.isMoved)
     }
 
-    /// Those of a cluster that is restored from this history at `revision`.
+    /// The ancestors of a cluster that is restored from this history at `revision`.
     static func after(_ history: ClusterHistory, at revision: Revision) -> Ancestors {
         var all = history.ancestors.all
         for index in all.indices where history.awaitsRevision && all[index].isMoved {

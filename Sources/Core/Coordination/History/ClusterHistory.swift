@@ -1,13 +1,13 @@
 internal import Bytes
 public import MVCC
 
-/// One line of revisions. A new cluster, a restore and a takeover each begin one.
+/// One continuous sequence of revisions. A new cluster, a restore and a takeover each begin a history.
 public struct ClusterHistory: Hashable, Sendable {
     /// Random, so it also tells apart clusters that were started with the same flags. 0 until the first ``TimeOfDay``.
     public internal(set) var id: UInt64 = 0
     /// The ``id`` of the new cluster in which this data began. Restores keep it. 0 if it is not known.
     public internal(set) var dataID: UInt64 = 0
-    /// That of the last ``TimeOfDay``.
+    /// The ``TimeOfDay/epoch`` that was logged last.
     public internal(set) var epoch: UInt64?
     /// Whether the state was restored, and the next ``TimeOfDay`` chooses its revision.
     public internal(set) var awaitsRevision = false

@@ -12,7 +12,7 @@ internal import MVCC
 ///                               abort │    ▼
 ///                                    copying ── finish, takeover ──► the history of the copy
 extension CoordinationState {
-    /// The first state of such a cluster, at index 1 and before the first term.
+    /// The first state of a new cluster, at index 1 and before the first term.
     public static var founded: CoordinationState {
         var state = CoordinationState()
         state.history.awaitsRevision = true
@@ -24,7 +24,8 @@ extension CoordinationState {
         return state
     }
 
-    /// The same with authentication. The user root has no password until one is set, so it logs in with a certificate.
+    /// Like ``founded``, with authentication enabled. The user root has no password until one is set, so it logs in
+    /// with a certificate.
     public static var foundedWithRoot: CoordinationState {
         var (state, changes) = (founded, StableHash())
         let commands: [AuthCommand] = [
@@ -42,7 +43,7 @@ extension CoordinationState {
         return revision == history.foundingRevision ?? .initial && leases.count == 0
     }
 
-    /// Call this when a migration is aborted. Its claim has put the store back to the first revision.
+    /// Call this when a migration is aborted, because the migration's claim has reset the store to the first revision.
     mutating func returnToFounding(at place: Place) {
         #if Mutations
             if hasMutation(.abortRepeatsRevisions) { return }

@@ -9,12 +9,13 @@ internal import MVCC
 /// A history cannot know the others that began with the same backup. So it starts at the number of microseconds since 1970: no cluster
 /// makes a million revisions a second, and the numbers stay below 2⁵³ until the year 2255.
 extension CoordinationState {
-    /// Revisions from here on were chosen by the time of day, which has been higher since 2005.
+    /// Revisions from this number on were derived from the time of day, which has exceeded it since 2005.
     static let timedRevisionsMin: Int64 = 1 << 50
-    /// A clock that is further ahead is wrong.
+    /// A time of day above this is treated as a wrong clock.
     private static let timedRevisionsMax: Int64 = 7 << 50
 
-    /// By how much a revision is raised before the time of day is known. One that is a time already must not overtake the clock.
+    /// By how much a revision is raised before the time of day is known. A revision that was already derived from the
+    /// time of day must not get ahead of the clock.
     static func firstRaise(of revision: Revision) -> Int64 {
         revision.number < timedRevisionsMin - restoreRaiseMin ? restoreRaiseMin : 1
     }
@@ -22,7 +23,7 @@ extension CoordinationState {
     mutating func apply(_ timeOfDay: TimeOfDay, at place: Place, about payload: ArraySlice<UInt8>) -> ApplyProgress {
         history.epoch = timeOfDay.epoch
         deadlines.noteTimeOfDay()
-        // A restore has raised the number of grants.
+        // Only a new cluster gets a data ID. A restored one is recognised by its raised number of grants.
         if history.id == 0, leases.grants < Self.restoreRaiseMin, migration == nil, allows(.dataID) {
             history.dataID = timeOfDay.random
         }

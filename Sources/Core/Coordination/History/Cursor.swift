@@ -9,12 +9,12 @@ public import MVCC
 /// Its text is `HISTORY-TIMELINE-REVISION[-ORIGIN]`, the revision in decimal digits and the others in hexadecimal ones.
 /// For a server without cursors, such as etcd, clients write `0-CLUSTER-REVISION`.
 public struct Cursor: Hashable, Sendable {
-    /// The end of the history's ID.
+    /// The low 32 bits of the history's ID.
     let history: UInt32
     /// The ID of the timeline, or that of the cluster if there is no history.
     let timeline: UInt64
     let revision: Revision
-    /// The end of the ID of the first history of this data.
+    /// The low 32 bits of the ID of this data's first history.
     var origin: UInt32
 
     func isOf(history id: UInt64) -> Bool { history == UInt32(truncatingIfNeeded: id) }
@@ -55,7 +55,7 @@ extension Cursor {
         self = cursor
     }
 
-    /// Parses the bytes directly, because each call of our clients has a cursor.
+    /// Parses the bytes directly, because each call of Holdfast's clients has a cursor.
     public init?(text: UnsafeRawBufferPointer) {
         var next = 0
         func number(radix: UInt64, digits: Int) -> UInt64? {
@@ -79,7 +79,7 @@ extension Cursor {
     }
 }
 
-/// What has become of the state that a cursor names.
+/// How the state that a cursor names relates to the current state.
 public enum Continuity: Hashable, Sendable {
     /// It has led to this state, in the same cluster or through moves.
     case continues
@@ -89,7 +89,8 @@ public enum Continuity: Hashable, Sendable {
     case diverged
 }
 
-/// A state that is behind can take a cursor of its own history for a foreign one. So only after a linearizable read is a rejection certain.
+/// A member that lags can mistake a cursor of its own history for a foreign one. So a rejection is certain only after a
+/// linearizable read.
 extension ClusterHistory {
     /// The same in a cluster and in all its restores, moves and takeovers. 0 until the history has an ID.
     public var origin: UInt32 { UInt32(truncatingIfNeeded: dataID != 0 ? dataID : ancestors.first?.id ?? id) }
@@ -104,7 +105,7 @@ extension ClusterHistory {
 }
 
 extension Cursor {
-    /// Whether it is of the history with this ID, which must not be 0.
+    /// Whether the cursor belongs to the history with this ID. False for ID 0.
     public func belongs(to id: UInt64) -> Bool { id != 0 && isOf(history: id) }
 }
 
@@ -145,11 +146,12 @@ extension CoordinationState {
         guard cursor.history != 0 else {
             if cursor.timeline == clusterID { return true }
             if case .finished(let source, _) = migration { return source == cursor.timeline }
-            // etcd's files do not name their cluster. Data that began in this cluster is from none of them.
+            // etcd's files do not name their cluster. So accept any etcd cluster, unless the data began in a new
+            // Holdfast cluster.
             return history.dataID == 0
         }
         if cursor.belongs(to: history.id) || history.ancestors[cursor] != nil { return true }
-        // A second restore does not know the first. The later one has the higher revisions.
+        // Two restores of the same data do not know each other. The later one has the higher revisions.
         return cursor.origin == history.origin && history.ancestors.endsWithRestore && revision > cursor.revision
     }
 }

@@ -4,7 +4,7 @@
 
 internal import MVCC
 
-/// The data with which a restore, `--force-new-cluster`, a takeover or a migration goes on.
+/// The data with which a restore, `--force-new-cluster`, a takeover or a migration continues.
 struct NewHistory {
     var keys: StoreView
     /// Nil if the revisions go on as they are, which is safe only if no other history has used the next ones.
@@ -12,18 +12,18 @@ struct NewHistory {
     var raisedTo: Revision?
     /// The leases that go on; nil for none. With `raisedTo` the others end, as they do by expiry.
     var leases: LeaseTable?
-    /// Keys that only a copy needed. That needs `raisedTo`.
+    /// Keys that only the copy needed, and that are deleted. Requires `raisedTo`.
     var dropped: [[UInt8]] = []
-    /// Those of the cluster that the keys are from, if it is another one.
+    /// The access rules of the cluster that the keys come from, if that is another cluster.
     var rules: AccessRules?
     /// The last known cluster time of that cluster, and this one's at the same moment.
     var clocks: (theirs: UInt64, ours: UInt64)?
-    /// The longest hold that was recorded, if a ``Recovery`` begins. That needs `raisedTo`.
+    /// The longest recorded hold, if a ``Recovery`` begins. Requires `raisedTo`.
     var recoveryMilliseconds: UInt64?
 }
 
 extension CoordinationState {
-    /// The only way in which a state gets other keys than by writes.
+    /// Replaces the keys and leases. Apart from writes, this is the only way in which the keys of a state change.
     mutating func begin(_ new: NewHistory, at time: UInt64) {
         var keys = new.keys
         // A clock that was behind has been advanced. One that is ahead cannot be set back.

@@ -15,7 +15,7 @@ public enum Recovery {
 
     public static func end(in value: [UInt8]) -> UInt64 { value.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } }
 
-    /// A recovery that the keys are still in is not shortened.
+    /// Begins a recovery. If the keys already have one that ends later, it is not shortened.
     static func beginning(at time: UInt64, milliseconds: UInt64, in store: StoreView) -> PutOperation {
         let end = Lease.deadline(TimeToLive(milliseconds: max(milliseconds, millisecondsMin)), from: time)
         var value: [UInt8] = []
@@ -25,7 +25,7 @@ public enum Recovery {
 }
 
 extension RegistryView {
-    /// Deletes the key, and gives all partitions to the members that have waited for them.
+    /// Deletes the key, and gives all partitions to the workers that have waited for them.
     var endOfRecovery: [MVCC.Operation] {
         guard store.get(Recovery.key) != nil else { return [] }
         var changes: [MVCC.Operation] = [.deleteRange(DeleteRangeOperation(KeyRange(key: Recovery.key)))]

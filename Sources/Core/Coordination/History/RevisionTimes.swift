@@ -21,14 +21,14 @@ public struct RevisionTimes: Hashable, Sendable {
 
     /// Oldest first. The first mark only begins the record: its revisions may have any age.
     private var marks: [Mark] = []
-    /// The mark after those. It changes with every write, which must not copy the array.
+    /// The newest mark. It is kept outside ``marks``, so that a write does not copy the array.
     private var newest: Mark?
 
     public init() {}
 
     public var count: Int { marks.count + (newest == nil ? 0 : 1) }
 
-    /// Seconds since 1970; 0 if unknown.
+    /// When the revision was written, in seconds since 1970; 0 if unknown.
     public subscript(revision: Revision) -> UInt64 {
         let place = position { $0.revision >= revision }
         return place > 0 && place < count ? mark(at: place).unixMilliseconds / 1_000 : 0
@@ -49,7 +49,7 @@ public struct RevisionTimes: Hashable, Sendable {
         guard revision > last.revision else { return }
         newest = Mark(revision: revision, unixMilliseconds: time)
         if time < last.unixMilliseconds {
-            // The clock was set back. By the new one, all these revisions were written by now.
+            // The clock was set back. Drop the marks that now lie in the future.
             while let later = marks.last, later.unixMilliseconds > time { marks.removeLast() }
         } else if marks.isEmpty || time / Self.spacingMilliseconds > last.unixMilliseconds / Self.spacingMilliseconds {
             marks.append(last)
@@ -62,7 +62,7 @@ public struct RevisionTimes: Hashable, Sendable {
         return newest
     }
 
-    /// That of the first mark that is late enough, or ``count``.
+    /// The position of the first mark that is late enough, or ``count``.
     private func position(where isLateEnough: (Mark) -> Bool) -> Int {
         var (low, high) = (0, count)
         while low < high {

@@ -9,7 +9,7 @@ public struct Timelines: Hashable, Sendable {
     struct Timeline: Hashable, Sendable {
         /// The time of day at its start in nanoseconds, raised above the ID before it. 0 stands for everything before the first timeline.
         let id: UInt64
-        /// Those of its first entry, and the last revision before that.
+        /// The index and the term of the timeline's first entry, and the last revision before that entry.
         let index: UInt64
         let term: UInt64
         let revision: Revision
@@ -20,10 +20,10 @@ public struct Timelines: Hashable, Sendable {
     /// Oldest first.
     private var all: [Timeline] = []
 
-    /// The ID of the last one; 0 below feature level 6.
+    /// The ID of the last timeline; 0 below feature level 6.
     public var current: UInt64 { all.last?.id ?? 0 }
 
-    /// The last revision before the first one.
+    /// The last revision before the first timeline.
     var start: Revision? { all.first?.revision }
 
     public var currentTerm: UInt64 { all.last?.term ?? 0 }
@@ -38,7 +38,7 @@ public struct Timelines: Hashable, Sendable {
     /// The ID of the timeline that has made a revision; 0 if that is older than all.
     func id(of revision: Revision) -> UInt64 { all.last { $0.revision < revision }?.id ?? 0 }
 
-    /// False only if it is certain that the timeline has not had this revision here.
+    /// False only if it is certain that the timeline with this ID did not have the revision in this cluster.
     func has(_ revision: Revision, in id: UInt64) -> Bool {
         let found = all.lastIndex { $0.id == id }
         guard found != nil || id == 0 || all.count == Self.countMax else { return false }

@@ -20,13 +20,14 @@ public struct LeaseTable: Sendable {
     private var wheel = DeadlineWheel()
     /// Grants whose slot has passed, and which may be due.
     private var passed: [LeaseGrant] = []
-    /// Leases with ``Lease/endsWithKeys`` that have lost a key in the current write.
+    /// Leases with ``Lease/endsWithKeys`` from which a key was removed in the current write.
     private(set) var vacated: [LeaseID] = []
-    /// Such leases that have ended in the current write.
+    /// Leases with ``Lease/endsWithKeys`` that have ended in the current write.
     private var ending: [KeyLease] = []
     public internal(set) var endedKeyLeases = EndedKeyLeases()
 
-    /// Leases that have ended since the wheel was built. It keeps their grants until their deadlines, which may be years away.
+    /// The number of leases that have ended since the wheel was built. The wheel keeps their grants until their
+    /// deadlines, which may be years away.
     private var ended = 0
 
     static let shardCount = 256

@@ -7,7 +7,7 @@ internal import MVCC
 
 /// The users, roles, quotas and audited ranges of a cluster. They are not keys, so no watch reports their changes.
 public struct AccessRules: Hashable, Sendable {
-    /// Without tokens.
+    /// Users and roles, without auth tokens.
     public let auth: AuthStore
     let quotas: [Quota]
     /// The enabled ranges. From ``Feature/accessRecord`` on.
@@ -25,7 +25,7 @@ public struct AccessRules: Hashable, Sendable {
     /// Whether only a cluster with ``Feature/accessRecord`` can take them.
     public var needsAccessRecord: Bool { auth.record != nil || !audited.isEmpty }
 
-    /// Changes with the rules, within one history. Never 0.
+    /// A number that changes whenever the rules change within one history. Never 0.
     public var version: UInt64 {
         var (hash, bytes) = (StableHash(), [UInt8(auth.isEnabled ? 1 : 0)])
         bytes.appendVarint(auth.revision.number)
@@ -79,7 +79,8 @@ extension CoordinationState {
         if case .copying(let copy) = migration { copy.rules?.auth.isEnabled == true } else { false }
     }
 
-    /// Lets the rules of the first site protect its copy. A second site with authentication of its own keeps its users until the takeover.
+    /// Applies the first site's rules to the mirror's copy. A second site with authentication of its own keeps its
+    /// users until the takeover.
     mutating func protect(_ copy: inout MigrationCopy, by rules: AccessRules) {
         let followed = copy.users(of: rules, beside: auth)
         copy.rules = rules
@@ -116,7 +117,7 @@ extension CoordinationState {
         #if Mutations
             if other.isEnabled, hasMutation(.takeoverDropsUsers) { return }
         #endif
-        // So that no token of an old user passes for a new user of the same name.
+        // Raise the revision, so that no auth token of an old user is valid for a new user of the same name.
         if !auth.isPristine { other.revision = AuthRevision(max(other.revision.number, auth.revision.number &+ 1)) }
         other.addRevocations(of: auth)
         other.outdateLogins()

@@ -10,7 +10,7 @@ internal import MVCC
 ///       ▲                │   ▲ │
 ///       └──── abort ─────┘   └─┘ claim, other steps
 extension CoordinationState {
-    /// The error for commands of clients meanwhile.
+    /// The error for clients' commands during a migration.
     static let closedForMigration = RegistryError(.busy, "a migration into this cluster is not finished")
 
     mutating func apply(

@@ -18,7 +18,7 @@ public enum Migration: Sendable {
         }
     }
 
-    /// What a new cluster keeps of it: the copy, without the claim, which is an index of the old log.
+    /// The migration as a restored cluster keeps it: the copy without the claim, which is an index of the old log.
     var inAnotherLog: Migration? {
         guard case .copying(var copy) = self else { return nil }
         #if Mutations
@@ -56,7 +56,7 @@ public struct MigrationCopy: Sendable {
 
     /// Nil for a migration from etcd.
     public internal(set) var mirror: MirrorState?
-    /// Those of a mirror's first site.
+    /// The access rules of a mirror's first site.
     var rules: AccessRules?
     /// Whether the cluster has the users and roles of these rules already, because it had no authentication of its own.
     var lendsUsers = false
@@ -69,7 +69,7 @@ public struct MigrationCopy: Sendable {
     /// Whether it has all keys of some revision, so that a takeover is possible.
     public var isComplete: Bool { complete > .zero }
 
-    /// Drops what only the attempt before could have finished.
+    /// Drops the incomplete data that only the previous attempt could have finished.
     mutating func begin(attempt: UInt64) { (self.attempt, steps, tables, newKeys) = (attempt, 0, [], nil) }
 }
 
@@ -126,7 +126,7 @@ extension Migration {
 }
 
 extension MigrationCopy {
-    /// Its stores, in the order of a snapshot.
+    /// The copy's stores, in the order of a snapshot.
     var imports: [KeyspaceImport] { [keys] + (newKeys.map { [$0] } ?? []) }
 
     /// This copy with the stores of a snapshot; nil if they are not those that it was encoded with.

@@ -41,7 +41,7 @@ public enum MigrationStep: Hashable, Sendable {
         }
     }
 
-    /// A step has any only from ``Feature/keyCommands`` on.
+    /// The leases of the step's keys with a TTL. Empty below ``Feature/keyCommands``.
     public var leases: [KeyLease] {
         switch self {
         case .mirror(_, _, let leases), .fill(_, let leases): leases
@@ -49,7 +49,8 @@ public enum MigrationStep: Hashable, Sendable {
         }
     }
 
-    /// Only a step with a single version is larger. Members accept this size whatever their limit for requests is.
+    /// The usual maximum size of a step. Only a step with a single version is larger. Members accept this size whatever
+    /// their request limit is.
     public static let usualBytesMax = 256 << 10
 
     /// The maximum number of versions in one step, which is applied at once.
@@ -141,7 +142,7 @@ extension MigrationCommand {
 }
 
 extension StoredVersion {
-    /// A deletion ends after its version number, which is 0.
+    /// The encoding of a deletion ends after its version number, which is 0.
     fileprivate func encode(to bytes: inout [UInt8]) {
         bytes.appendLengthPrefixed(keyValue.key)
         bytes.appendVarint(UInt64(bitPattern: keyValue.modified.number))
@@ -161,7 +162,7 @@ extension CommandReader {
         return Revision(number)
     }
 
-    /// They end their command.
+    /// Reads leases up to the end of the command.
     fileprivate mutating func keyLeases() throws(Malformed) -> [KeyLease] {
         var leases: [KeyLease] = []
         while !cursor.isAtEnd {

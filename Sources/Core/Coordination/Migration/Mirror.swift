@@ -34,7 +34,7 @@ public struct MirrorReport: Hashable, Sendable {
             self.completeUnixMilliseconds = completeUnixMilliseconds
         }
 
-        /// They end their command or section.
+        /// The details must come last in their command or section, because their final fields are optional.
         func encode(to bytes: inout [UInt8]) {
             for field in [sourceHistory, sourceMilliseconds, completeUnixMilliseconds] { bytes.appendVarint(field) }
             guard let sourceBookmark else { return }
@@ -118,7 +118,7 @@ public struct MirrorState: Hashable, Sendable {
 }
 
 extension CoordinationState {
-    /// Opens a mirror to clients. Repeating it changes nothing.
+    /// Opens a mirror to clients. A retry changes nothing.
     mutating func takeOver(from source: UInt64, at place: Place) throws(RegistryError) {
         if case .finished(source, _) = migration { return }
         guard case .copying(let copy) = migration, let mirror = copy.mirror, copy.source == source else {

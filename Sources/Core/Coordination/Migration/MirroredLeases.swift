@@ -68,7 +68,7 @@ extension CoordinationState {
         #if Mutations
             if !records.keys.isEmpty, hasMutation(.takeoverDropsKeysWithTTL) { return }
         #endif
-        // The lag is never too low, so no key expires early.
+        // The reported lag is an upper bound, so no key expires early.
         let reported = min(report.details?.sourceMilliseconds ?? 0, TimeToLive.millisecondsMax)
         let then = (reported - min(reported, UInt64(report.lagMilliseconds))) * 1_000_000
         var table = LeaseTable(grants: leases.grants)

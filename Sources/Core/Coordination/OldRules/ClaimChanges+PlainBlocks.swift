@@ -37,7 +37,7 @@ extension ClaimChanges {
         guard namespace.quarantineMilliseconds > 0 else { return }
         let quarantine = ClaimBlock(until: time(in: namespace.quarantineMilliseconds), formerOwner: record.owner)
         set(name, quarantine.joined(with: block(name)))
-        // During a standstill the step may be about to be added.
+        // During a standstill, the step `lookalike` may be about to be added to the policy.
         guard namespace.policy.steps.contains(.lookalike) || namespace.standsStillUntil > registry.time else { return }
         add(quarantine, to: record.lookalikes, of: name)
     }

@@ -1,6 +1,7 @@
 public import MVCC
 
-/// What the libraries of 0.3.0 ask with Time and Commit. Their *bookmark* is a cursor without an origin, and they add how far they have read since.
+/// Supports the Time and Commit calls of the 0.3.0 libraries. Their *bookmark* is a cursor without an origin, and they
+/// also send how far they have read since.
 extension CoordinationState {
     /// Nil below feature level 6, and until the history has an ID.
     public var bookmark: Cursor? {

@@ -6,7 +6,7 @@ enum OldFeature {
     /// An approved plan stores the previous owners of the partitions, for a rollback.
     case partitionRollback
 
-    /// A full table of client IDs gives way to new ones, and audit records lose their values before they are deleted.
+    /// A full table of client IDs evicts old ones, and audit records lose their values before they are deleted.
     case reclaim
     /// A rejection that changed nothing does not use up a named request ID.
     case reusableRequestIDs
@@ -23,18 +23,18 @@ enum OldFeature {
 
     /// A lock delay takes up only the place of its own holder, and a holder can keep its place for a minimum time: ``LockDelays``.
     case delayPerHolder
-    /// A member of a partition group can wait for its name, and then gets the partitions of the member that had it.
+    /// A worker of a partition group can wait for its name, and then gets the partitions of the worker that had it.
     case partitionSuccessors
     /// Each block and quarantine of a name has its own end, a claim keeps what a request leaves out, a namespace of any size can get
     /// new steps (``PolicyConversion``), and a namespace can be removed.
     case nameRules
-    /// In a group that follows load, a member without partitions takes over those of a member that is drained.
+    /// In a group that follows load, a worker without partitions takes over those of a worker that is drained.
     case replacementByLoad
     /// A quota counts the branch that a transaction takes, and a tenant above its quota cannot exchange the marks of queues for other keys.
     case exactQuotas
     /// A ``Reclaim`` can make a revision, so that the tombstones of the last one can be compacted.
     case revisionForCompaction
-    /// A new history raises the revision of users and roles, so that no token of another history is current.
+    /// A new history raises the revision of users and roles, so that no auth token of another history is current.
     case raisedAuthRevision
     /// Checkpoints compare the copy of a mirror or a migration too.
     case checkpointsOfCopies

@@ -7,15 +7,16 @@ public struct PartitionCommand: Hashable, Sendable {
         case configure(PartitionSettings)
         /// Creates the group, or changes some of its settings.
         case update(PartitionUpdate)
-        /// Deletes a group without members.
+        /// Deletes a group without workers.
         case remove
-        /// Adds a member, which gets partitions until its lease ends.
+        /// Adds a worker, which gets partitions until its lease ends.
         case join(PartitionMember, LeaseID)
-        /// The same, but while another member has the name this one waits, and then gets its partitions.
+        /// The same, but while another worker has the name this one waits, and then gets its partitions.
         case succeed(PartitionMember, LeaseID)
-        /// Releases partitions with these epochs, if the member owns them. One that should not move can return with a higher epoch.
+        /// Releases partitions with these epochs, if the worker owns them. One that should not move can return with a
+        /// higher epoch.
         case release(member: Revision, [PartitionGrant])
-        /// Removes a member or a successor, and releases all its partitions.
+        /// Removes a worker or a successor, and releases all its partitions.
         case leave(member: Revision)
         case decide(PartitionDecision)
         /// Starts the changes of the leader's plan that are still possible, or stores them for approval. No client can send it.
@@ -72,7 +73,8 @@ public struct PartitionCommand: Hashable, Sendable {
 }
 
 extension Command {
-    /// A join as a member of the previous release proposes it, which has the same request ID in a retry. Nil for other commands.
+    /// This join as a member of the previous release proposes it: without the worker's process. A retry through such a
+    /// member has the same request ID. Nil for other commands.
     public var joinWithoutProcess: Command? {
         guard case .registry(.partitions(var command), let transaction) = self else { return nil }
         switch command.action {

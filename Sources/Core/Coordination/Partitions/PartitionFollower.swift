@@ -4,12 +4,12 @@
 
 public import MVCC
 
-/// A member of a group that watches the group's keys. It needs only the changes of its own partitions and of its name.
+/// A worker of a group that watches the group's keys. It needs only the changes of its own partitions and of its name.
 public struct PartitionFollower: Sendable {
-    /// The members to which a change of one of a group's keys matters.
+    /// The workers to which a change of one of a group's keys matters.
     public enum Audience: Sendable {
         case all
-        /// A successor waits for the members with its name.
+        /// A successor waits for the workers with its name.
         case named([UInt8])
         case owners(Set<Revision>)
     }
@@ -18,7 +18,7 @@ public struct PartitionFollower: Sendable {
     public let number: Revision
     private let name: [UInt8]
 
-    /// Nil unless `range` has the keys of one group, and that has a member or a successor with this number.
+    /// Nil unless `range` has the keys of one group, and that has a worker or a successor with this number.
     public init?(_ number: Revision, watching range: KeyRange, in store: StoreView) {
         let group = Array(range.key.dropFirst(PartitionKeys.all.count).dropLast())
         let keys = PartitionKeys(group)
@@ -42,7 +42,7 @@ public struct PartitionFollower: Sendable {
         }
     }
 
-    /// It is the same for all followers of the group.
+    /// The workers that a change concerns. The result is the same for all followers of the group.
     public func audience(of change: Change) -> Audience {
         let key = change.current.key
         if key.starts(with: keys.members) || key.starts(with: keys.successors) {

@@ -1,10 +1,10 @@
 internal import Bytes
 public import MVCC
 
-/// A partition group as it is stored: settings, members, and the owners of the partitions.
+/// A partition group as it is stored: settings, workers, and the owners of the partitions.
 ///
-/// An owner that is not among the members has left: it owns no partition any more, whatever the table says.
-/// So no grant from before a backup is valid after a restore, and whatever deletes a member's key takes its partitions away.
+/// An owner that is not among the workers has left: it owns no partition any more, whatever the table says. So no grant
+/// from before a backup is valid after a restore, and whatever deletes a worker's key takes its partitions away.
 public struct PartitionGroup: Sendable {
     let keys: PartitionKeys
     public internal(set) var settings: PartitionSettings
@@ -16,7 +16,7 @@ public struct PartitionGroup: Sendable {
     public internal(set) var decision: PartitionDecision?
     /// The leader's plan that waits for approval.
     var proposal = LoadPlan()
-    /// The placement depends on it.
+    /// The cluster's feature level, on which the placement depends.
     var featureLevel: UInt32 = 0
     /// During a ``Recovery`` no partition gets an owner.
     var isRecovering = false
@@ -85,7 +85,8 @@ public struct PartitionGroup: Sendable {
         }
     }
 
-    /// The key of a successor stays until its lease ends: also if it has become a member, or is away and has lost the member that it waited for.
+    /// The successors that still wait. A successor's key stays until its lease ends, even if it has become an active
+    /// worker, or is away and its predecessor has gone.
     func stillWaiting(_ stored: [Successor]) -> [Successor] {
         let seats = seats
         return stored.filter { seats[$0.member.number] == nil && (!$0.member.isAway || seats[$0.member.origin] != nil) }
@@ -118,7 +119,7 @@ public struct PartitionGroup: Sendable {
         }
     }
 
-    /// Takes partitions away from members that have left or whose leases have ended.
+    /// Takes partitions away from workers that have left or whose leases have ended.
     mutating func forgetTheGone() {
         let seats = seats
         for index in partitions.indices {
@@ -127,10 +128,10 @@ public struct PartitionGroup: Sendable {
         }
     }
 
-    /// Finds the indexes of members in ``members`` by their numbers.
+    /// Finds the indexes of workers in ``members`` by their numbers.
     var seats: PartitionSeats { PartitionSeats(members) }
 
-    /// That of each member, by its number.
+    /// The ``PartitionMember/seniority`` of each worker, by its number.
     var seniorities: [Revision: Revision] { Dictionary(members.map { ($0.number, $0.seniority) }) { $1 } }
 
     /// The epoch and the lease of the partition's current owner; nil if there is no owner.
@@ -140,7 +141,7 @@ public struct PartitionGroup: Sendable {
         return store.get(blocks.keys.member(found.owner)).map { (found.epoch, $0.lease) }
     }
 
-    /// The name of the member with this number.
+    /// The name of the worker with this number.
     public func name(of number: Revision) -> String {
         members.first { $0.number == number }.map { String(decoding: $0.name, as: UTF8.self) } ?? ""
     }

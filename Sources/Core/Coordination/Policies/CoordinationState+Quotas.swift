@@ -29,9 +29,10 @@ extension CoordinationState {
         return change([.put(PutOperation(key: count.recordKey, value: QuotaCount.start))], at: place, &budget)
     }
 
-    /// The error if the changes of a registry, together with the client's transaction, would take a prefix beyond its quota.
+    /// The error if the changes of a registry, together with the client's transaction, would take a prefix beyond its
+    /// quota.
     ///
-    /// A mutating function that changes nothing, so that it gets no copy of the state.
+    /// It changes nothing, and is `mutating` only to avoid a copy of the state.
     mutating func quotaError(
         of command: RegistryCommand, making changes: [MVCC.Operation], with transaction: Transaction?
     ) -> RegistryError? {
@@ -53,8 +54,8 @@ extension CoordinationState {
 }
 
 extension RegistryCommand {
-    /// Whether it is executed however far a tenant is above its quota. It frees or releases something, and what it adds for that is
-    /// bounded by what exists, such as the delay of a lock.
+    /// Whether the command is executed however far a tenant is above its quota. Such a command frees or releases
+    /// something, and adds only a bounded amount, such as the delay of a lock.
     fileprivate func passesQuotas(in view: StoreView) -> Bool {
         #if Mutations
             if case .unique(.change) = self, hasMutation(.quotaStopsRelease) { return false }
@@ -67,6 +68,6 @@ extension RegistryCommand {
         }
     }
 
-    /// The key by whose name it counts for the rate of a prefix; nil if no rate limits it.
+    /// The key whose name selects the rate limit for this command; nil if no rate limit applies.
     public var ratedKey: [UInt8]? { Command.registry(self, nil).needsRoom ? subject : nil }
 }

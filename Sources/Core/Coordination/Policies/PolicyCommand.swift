@@ -10,13 +10,14 @@ public enum PolicyCommand: Hashable, Sendable {
     case updateQuota(QuotaUpdate)
     case reclaim(Reclaim)
     case erase(ErasureCommand)
-    /// Records who asks for a change of the members, which the entry of that change does not say. The text follows "asked to".
+    /// Records who requests a membership change, which the configuration entry does not record. In the audit log the
+    /// text follows "asked to".
     case memberRequest([UInt8])
 
     /// The maximum length of a prefix or a user's name.
     public static let nameBytesMax = 1_024
 
-    /// It determines the feature level that the command needs.
+    /// The kind of entry, which determines the feature level that the command needs.
     var kind: CommandFormat.Kind {
         switch self {
         case .audit, .quota: .policy

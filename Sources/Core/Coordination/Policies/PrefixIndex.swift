@@ -37,7 +37,7 @@ struct PrefixIndex: Hashable, Sendable {
         }
     }
 
-    /// The same, but a key of the registries has the prefixes of its name.
+    /// Like ``forEach(of:_:)``, but a key of the registries is matched by the name that it contains.
     @inline(__always)
     func forEach(ofName key: [UInt8], _ body: (Int) -> Void) {
         guard SystemKeyspace.contains(key) else { return forEach(of: key, body) }

@@ -4,7 +4,8 @@
 
 internal import MVCC
 
-/// A key with which a worker keeps track of an item `QUEUE/ID`. A worker must write some before it can delete the item, so they pass the limits of space.
+/// A key with which a worker keeps track of an item `QUEUE/ID`. A worker must write some before it can delete the item,
+/// so these keys are exempt from quotas and NOSPACE.
 struct QueueKey {
     enum Part: String, CaseIterable {
         case taken = ".taken"
@@ -39,10 +40,10 @@ struct QueueKey {
         QueueKey(key, in: view, allowsShortID: true)?.part == .taken
     }
 
-    /// Whether the key has the name of one, also if its item is gone.
+    /// Whether the key has the name of a `QueueKey`, even if its item is gone.
     static func isOfWorker(_ key: [UInt8]) -> Bool { slashBeforeID(in: key).flatMap { part(of: key[..<$0]) } != nil }
 
-    /// Nil if a key with that name is no item.
+    /// Nil if `item` is not a valid key of an item.
     static func key(_ part: Part, ofItem item: [UInt8]) -> [UInt8]? {
         guard let slash = slashBeforeID(in: item), !isOfWorker(item) else { return nil }
         return Array(item[..<slash]) + part.rawValue.utf8 + item[slash...]
@@ -93,7 +94,7 @@ struct QueueKey {
 }
 
 extension CoordinationState {
-    /// Leases beyond this number do not pass a NOSPACE alarm.
+    /// The number of leases up to which a grant is exempt from a NOSPACE alarm.
     private static let leasesBeyondNoSpaceMax = 65_536
 
     var letsQueuesDrain: Bool {

@@ -6,7 +6,7 @@ internal import MVCC
 /// So the usage still follows from the store alone. The keys of the registries come first, then the ordinary ones.
 struct QuotaCount {
     static let records = Sweep.Kind.quota.prefix
-    /// It precedes all keys.
+    /// The position at which a count begins. It precedes all keys.
     static let start = SystemKeyspace.prefix
 
     let recordKey: [UInt8]

@@ -18,14 +18,14 @@ struct QuotaGrowth {
     private let isStrict: Bool
     /// Whether the operations include the changes of a registry. A client's own have no key of a registry, if they are valid.
     private let isOfRegistry: Bool
-    /// The keys that any branch puts, if it is strict.
+    /// The keys that any branch puts. Only collected with `isStrict`.
     private var putKeys: Set<[UInt8]> = []
     /// The keys whose deletion has been counted, and how many more may be visited.
     private var freed: Set<[UInt8]> = []
     private var visitsLeft = Self.deletedKeysMax
 
-    /// - Parameter isStrict: for a tenant above its quota. Marks pass a quota, so their deletion frees no room for other keys then,
-    ///   and neither does that of an item whose marks stay.
+    /// - Parameter isStrict: true for a tenant above its quota. Marks are exempt from quotas, so deleting a mark then
+    ///   frees no room for other keys, and neither does deleting an item whose marks stay.
     init(
         of operations: [MVCC.Operation], in view: StoreView, _ index: PrefixIndex, passesMarks: Bool,
         hasLongMarks: Bool, isStrict: Bool, isOfRegistry: Bool = false

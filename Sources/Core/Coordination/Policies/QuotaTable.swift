@@ -11,7 +11,7 @@ public struct QuotaTable: Hashable, Sendable {
     /// How far above its quota a tenant can still renew names, run the consumers of its topics, and operate its groups.
     public static let reserve = QuotaUsage(keys: 1_000, bytes: 1_000_000)
 
-    /// Those of prefixes in ascending order, then those of users.
+    /// The quotas of prefixes in ascending order, then the quotas of users.
     public private(set) var quotas: [Quota] = []
     /// For each quota of a prefix: what its keys and those of the registries take. It follows from the store, so no snapshot has it.
     private var used: [Usage] = []
@@ -118,7 +118,8 @@ public struct QuotaTable: Hashable, Sendable {
         index.forEach(ofName: key) { used[$0].note(QuotaUsage(keys: keys, bytes: bytes), of: key) }
     }
 
-    /// Call this after a change of a registry's key, which may be the record of a ``QuotaCount``. That changes alone in its revision.
+    /// Call this after a change of a registry's key, which may be the record of a ``QuotaCount``. That record is always
+    /// the only change of its revision.
     mutating func followCount(_ key: [UInt8], in view: StoreView) {
         guard key.starts(with: QuotaCount.records) else { return }
         let prefix = Array(key.dropFirst(QuotaCount.records.count))
@@ -138,12 +139,14 @@ public struct QuotaTable: Hashable, Sendable {
     /// What a command adds, by the position of the quota.
     typealias Growth = [Int: (keys: Int, bytes: Int)]
 
-    /// The error if a command would take a prefix beyond its quota. One that adds nothing is allowed also above the quota.
+    /// The error if a command would take a prefix beyond its quota. One that adds nothing is allowed also above the
+    /// quota.
     ///
     /// The store cannot undo a write, so this is decided before it.
     ///
     /// - Parameters:
-    ///   - letsQueuesDrain: whether the marks of a ``QueueKey`` pass, and deletions of single keys free room for their own branch.
+    ///   - letsQueuesDrain: whether the marks of a ``QueueKey`` are exempt, and deletions of single keys free room for
+    ///     their own branch.
     ///   - isExact: whether ``QuotaGrowth`` counts. Otherwise the larger branch of a transaction does.
     ///   - countsRegistries: whether the keys of the registries take room.
     func rejection(
@@ -169,9 +172,9 @@ public struct QuotaTable: Hashable, Sendable {
         }
     }
 
-    /// The same for a transaction that has the changes of a registry.
+    /// The quota error for a transaction that has the changes of a registry.
     ///
-    /// - Parameter mayUseReserve: whether the command may exceed a quota by ``reserve``, if it adds this to it.
+    /// - Parameter mayUseReserve: whether the command may exceed a quota by ``reserve``, given what it adds.
     func rejection(
         ofRegistry whole: Transaction, in view: StoreView, mayUseReserve: (QuotaUsage) -> Bool
     ) -> RegistryError? {
@@ -203,7 +206,8 @@ public struct QuotaTable: Hashable, Sendable {
         }
     }
 
-    /// - Parameter growth: the strict one only decides whether a command that ends above a quota counts as one that adds nothing.
+    /// - Parameter growth: the strict growth only decides whether a command that ends above a quota counts as adding
+    ///   nothing.
     private func rejection(
         countsRegistries: Bool, mayUseReserve: (QuotaUsage) -> Bool = { _ in false },
         growth: (_ isStrict: Bool) -> Growth

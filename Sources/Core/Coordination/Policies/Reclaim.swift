@@ -5,7 +5,7 @@ public import MVCC
     internal import Mutations
 #endif
 
-/// Frees memory in a table of the state. Members have different limits, so an entry says what goes.
+/// Frees memory in a table of the state. Members have different limits, so a log entry names what is removed.
 public enum Reclaim: Hashable, Sendable {
     /// A member compacts the registries' keys. A compaction keeps the tombstones of its own revision, so from feature level 6
     /// a member can name the next revision, and the entry makes that.
@@ -17,7 +17,7 @@ public enum Reclaim: Hashable, Sendable {
     /// An operator empties a table, or removes what one user has in it.
     case clear(Table, of: UserName?)
 
-    /// The key that such an entry writes.
+    /// The key that an entry writes only to make a new revision.
     public static let revisionKey = SystemKeyspace.prefix + Array("compaction".utf8)
 
     public enum Table: UInt8, Hashable, Sendable, CaseIterable {
@@ -25,7 +25,7 @@ public enum Reclaim: Hashable, Sendable {
         case requestIDs = 2
         case tokens = 3
         case audit = 4
-        /// These are keys. In the place of a user, the entry has the beginning of their names.
+        /// Fences and sequences are keys. For them, the entry has a prefix of their names in place of a user.
         case fences = 5
         case sequences = 6
         case registryHistory = 7

@@ -7,9 +7,9 @@ enum RegistryNames {
     /// The keys that begin with ``root``, except those of an area with a longer root. The name follows the root.
     private struct Area {
         enum Names {
-            /// They end at a zero byte.
+            /// Names end at a zero byte.
             case whole
-            /// They end at a slash.
+            /// Names end at a slash.
             case flat
             /// The keys belong to the cluster.
             case hidden
@@ -34,7 +34,7 @@ enum RegistryNames {
 
     private static let slash = UInt8(ascii: "/")
 
-    /// An area comes before those around it.
+    /// An area precedes the areas that contain it.
     private static let areas: [Area] = {
         func areas(_ names: Area.Names, _ roots: [String]) -> [Area] {
             roots.map { Area(root: SystemKeyspace.prefix + $0.utf8, names: names) }

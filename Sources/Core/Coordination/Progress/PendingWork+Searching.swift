@@ -61,7 +61,8 @@ extension CoordinationState {
         return PendingWork.Page(candidates: candidates, next: next)
     }
 
-    /// The first recalled partition of each owner in a block. One that hangs is the first as soon as the others have moved.
+    /// The first recalled partition of each owner in a block. A partition that is stuck becomes the first once the
+    /// others have moved.
     private func handovers(_ key: [UInt8], _ value: [UInt8]) -> Visit {
         let group = Array(key.dropFirst(PartitionKeys.all.count).prefix { $0 != UInt8(ascii: "/") })
         let table = PartitionKeys(group).table
@@ -88,7 +89,7 @@ extension CoordinationState {
         return ([.consumer(topic, name: name, offset: TopicConsumer(value: value).offset)], key + [0], 1)
     }
 
-    /// Others wait for Holdfast's own locks in healthy clusters too, and for weeks.
+    /// Skips the clients' internal locks: even in a healthy cluster, processes wait for these for weeks.
     private func lock(_ key: [UInt8], _ value: [UInt8]) -> Visit {
         guard let (queue, _) = FencedLockQueue.place(ofKey: key) else { return ([], key + [0], 1) }
         guard !queue.name.starts(with: FencedLockQueue.internalPrefix) else {

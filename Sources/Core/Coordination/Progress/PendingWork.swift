@@ -3,7 +3,7 @@ public import MVCC
 
 /// Something for which clients wait. Its value changes with each step of the work, so work that has the same value at two times has not advanced between them.
 public enum PendingWork: Hashable, Sendable {
-    /// What a lease keeps from other clients.
+    /// Something that a lease holds, and other clients therefore cannot get.
     public enum Hold: Hashable, Sendable {
         case lock(LockName, token: Int64)
         case membership(group: [UInt8], member: Revision)
@@ -19,7 +19,7 @@ public enum PendingWork: Hashable, Sendable {
 
     /// The process that has the work.
     public struct Holder: Sendable {
-        /// It differs for each time that a process gets the work.
+        /// Differs each time that a process gets the work.
         public var token: Int64
         public var lease: LeaseID
         /// Its host and process ID, or its own label; empty if the client has sent none.
@@ -168,7 +168,8 @@ extension CoordinationState {
             guard let key = view.get(mark), key.created == created, let (queue, _) = PendingWork.item(ofMark: mark),
                 Self.delayOfHold(mark, of: key.lease, in: view) != nil
             else { return nil }
-            // Only the IDs that Holdfast chooses: other keys below the name may be settings, or other queues.
+            // Count only the item IDs that Holdfast generates: other keys below the name may be settings, or other
+            // queues.
             let counts = ["", QueueKey.Part.taken.rawValue].map { part in
                 view.count(KeyRange(key: queue + "\(part)/t18".utf8, end: queue + "\(part)/t1g".utf8))
             }
@@ -181,7 +182,7 @@ extension CoordinationState {
         }
     }
 
-    /// Nil if it has left, or is away.
+    /// Nil if the worker has left, or is away.
     private func member(_ number: Revision, of group: [UInt8], at revision: Revision = .zero) -> PendingWork.Holder? {
         guard let key = record(PartitionKeys(group).member(number), at: revision),
             let member = PartitionMember(key.value), !member.isAway

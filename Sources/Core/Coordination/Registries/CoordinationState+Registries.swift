@@ -78,7 +78,7 @@ extension CoordinationState {
         }
     }
 
-    /// What a command that is executed changes besides keys.
+    /// Makes the changes of an accepted command that are not changes of keys.
     private mutating func prepare(for command: RegistryCommand) {
         switch command {
         case .hold(let hold):
@@ -95,7 +95,8 @@ extension CoordinationState {
         }
     }
 
-    /// The client of a ``LockTake`` counts the TTL from its request, also if an earlier one has granted the lease.
+    /// Grants the lease, or renews it if an earlier attempt has granted it: the client of a ``LockTake`` counts the TTL
+    /// from its latest request.
     mutating func grantOrRenew(_ grant: (lease: LeaseID, timeToLive: TimeToLive), at place: Place) {
         var isOfKey = false
         if case .registry(let work) = place.purpose, case .key = work.result { isOfKey = true }

@@ -33,7 +33,7 @@ struct HiddenKeys {
         (end, progress, isStored) = (Array(record.dropFirst(16)), Progress(record), true)
     }
 
-    /// Those that are hidden already, and further ones.
+    /// Hides further keys, in addition to those that are hidden already.
     ///
     /// - Parameter key: the first key with the prefix that stays; nil if none does.
     init(below prefix: [UInt8], before key: [UInt8]? = nil, adding store: StoreView) {

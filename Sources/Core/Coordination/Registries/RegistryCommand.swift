@@ -3,7 +3,7 @@ public import MVCC
 
 /// A client's request to a registry. Registries are the parts of the ``SystemKeyspace``, which change only by their own rules.
 public enum RegistryCommand: Hashable, Sendable {
-    /// It changes a user's key, but is decided in the same way.
+    /// Changes a user's key, but is decided like a registry's command.
     case key(KeyCommand)
     case fence(FenceAdvance)
     case hold(FencedLockCommand)
@@ -21,7 +21,7 @@ public enum RegistryOutput: Hashable, Sendable {
     case hold(FencedLockResult)
     case topic(TopicResult)
     case unique(UniqueResult)
-    /// The number of the member that has joined; zero for all other commands.
+    /// The number of the worker that has joined; zero for all other commands.
     case partitions(Revision)
 }
 

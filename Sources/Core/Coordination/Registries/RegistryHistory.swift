@@ -1,11 +1,12 @@
 internal import Bytes
 internal import MVCC
 
-/// Measures how much history the registries' keys have collected since a mark, to compact what is before the mark.
+/// Measures how much history the registries' keys have accumulated since a mark, to compact what is before the mark.
 ///
 ///     compacted ──► floor ── a complete part ── mark ── the growing part ──► now
 ///
-/// This counts changes and bytes, not revisions, so that writes to other keys do not shorten the history of the registries.
+/// This counts changes and bytes, not revisions, so that writes to other keys do not shorten the history of the
+/// registries.
 struct RegistryHistory: Hashable, Sendable {
     /// The number of changes that complete a part. A client that watches can be at least this far behind before it misses a change.
     static let changesMax: UInt64 = 16_384
@@ -28,8 +29,8 @@ struct RegistryHistory: Hashable, Sendable {
         }
     }
 
-    /// The deletions of a sweep count when it ends, as if they had one revision. Otherwise it would compact them before its watchers have them.
-    /// The sums can be negative in the middle of a revision.
+    /// Counts the deletions of a sweep only when it ends, as if they had one revision. Otherwise the sweep would
+    /// compact them before watchers have received them. The sums can be negative in the middle of a revision.
     private mutating func countSweep(_ change: Change) {
         let before = HiddenKeys.Progress(change.previous?.value ?? [])
         let after = HiddenKeys.Progress(change.current.value)

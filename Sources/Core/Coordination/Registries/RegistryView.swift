@@ -9,13 +9,13 @@ final class RegistryView: Sendable {
     var leases: LeaseTable { locks.leases }
     /// Cluster time at the entry, in nanoseconds.
     var time: UInt64 { locks.time }
-    /// The same in nanoseconds since 1970, if a leader has logged it.
+    /// The entry's time in nanoseconds since 1970, if a leader has logged the time of day.
     let timeOfDay: UInt64?
     /// The user who sent the command; empty if authentication is off.
     let user: UserName
     /// The request ID of the command; nil if it has none.
     let operation: ClientRequestID?
-    /// Decisions that older releases do not make depend on it.
+    /// The cluster's feature level, for decisions that differ between releases.
     let featureLevel: UInt32
     /// The tokens of the locks and elections among the command's fences.
     let enclosingTokens: [Int64]

@@ -12,10 +12,10 @@ public struct RegistryBounds: Hashable, Sendable {
     public var keysAtOnce = 256
     /// Keys that an entry of a sweep deletes or counts.
     public var keysPerSweep = 4_096
-    /// The members and successors with which a group is still placed in the entry that changes it.
+    /// The workers and successors with which a group is still placed in the entry that changes it.
     public var membersAtOnce = 128
 
-    /// The same for its partitions.
+    /// The number of partitions up to which a group is placed in the entry that changes it.
     static let partitionsAtOnce = 256
     /// Groups that one entry places.
     static let groupsAtOnce = 32
@@ -25,11 +25,13 @@ public struct RegistryBounds: Hashable, Sendable {
     public init() {}
 }
 
-/// Work that was too large for the entry that caused it. The leader proposes it in pieces, with other writes in between.
+/// Work that was too large for the entry that caused it. The leader proposes it in pieces, with other writes in
+/// between.
 ///
-///     a client's entry ─► the record \0holdfast/sweep/<kind><name> ─► a piece ─► a piece ─► the last piece deletes the record
+///     a client's entry ─► the record \0holdfast/sweep/<kind><name> ─► pieces ─► the last deletes it
 ///
-/// The record is all there is to know. So a sweep goes on wherever the keys are: after a restart, an election, a restore or a takeover.
+/// The record is the sweep's only state. So a sweep continues after a restart, a Raft election, a restore or a
+/// takeover.
 struct Sweep: Hashable {
     enum Kind: UInt8, CaseIterable {
         /// ``HiddenKeys``. The name is their prefix, without that of all registries.
@@ -51,7 +53,7 @@ struct Sweep: Hashable {
 
     init(_ kind: Kind, _ name: [UInt8]) { (self.kind, self.name) = (kind, name) }
 
-    /// - Parameter name: that of its ``Deadline``, which is the rest of its key.
+    /// - Parameter name: the name of the sweep's ``Deadline``, which is the rest of its key.
     init?(named name: [UInt8]) {
         guard let kind = name.first.flatMap(Kind.init(rawValue:)) else { return nil }
         self.init(kind, Array(name.dropFirst()))
@@ -82,7 +84,7 @@ struct Sweep: Hashable {
 
 /// Tells the leader which sweeps to continue. No entry depends on it.
 struct SweepTurns: Sendable {
-    /// Whether a sweep has begun or gone on since the last look.
+    /// Whether a sweep has begun or advanced since the last check.
     var hasChanged = false
     /// The key of the last sweep of each kind that had its turn.
     private var last: [Sweep.Kind: [UInt8]] = [:]

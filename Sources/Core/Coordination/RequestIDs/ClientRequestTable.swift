@@ -14,7 +14,7 @@ public struct ClientRequestTable: Sendable {
     public internal(set) var issued: UInt64 = 0
     /// How many results are stored for each client. All members must use the same number.
     var resultsKept = ClientRequestLimits.sequencesMax
-    /// The same holds for this limit. Tests lower it.
+    /// The maximum number of client IDs. All members must use the same number. Tests lower it.
     var clientsMax = ClientRequestLimits.clientsMax
     /// The bytes of all records.
     public private(set) var bytes = 0
@@ -23,7 +23,7 @@ public struct ClientRequestTable: Sendable {
     public private(set) var total = Usage()
     /// Named requests that an operator has removed before their expiry.
     var removedNames = RemovedNames()
-    /// Each client is here once, and in the heap of its user, with a deadline that may have moved on since.
+    /// Has each client once, as does the heap of its user. The client's real deadline may be later than the one here.
     private var idle = DeadlineHeap<UInt64>()
     private var expiring = DeadlineHeap<OperationName>()
 
@@ -169,7 +169,8 @@ public struct ClientRequestTable: Sendable {
 
     /// Issues the next client ID.
     ///
-    /// - Parameter evicts: whether a full table gives way: the user with the most IDs loses the one that has been idle longest.
+    /// - Parameter evicts: whether a full table evicts a client: the user with the most IDs loses the one that has been
+    ///   idle longest.
     mutating func open(for user: UserName, at time: UInt64, evicts: Bool) -> Result<UInt64, RegistryError> {
         // A state that was built with a higher limit has more than one too many.
         for _ in 0..<max(0, clients.count + 1 - clientsMax) where evicts {
@@ -284,7 +285,7 @@ public struct ClientRequestTable: Sendable {
 
     // MARK: Making room
 
-    /// Later requests of the clients that go are not executed, and their outcome is unknown.
+    /// Evicts idle clients. Their later requests are not executed, and have an unknown outcome.
     mutating func evictClients(toBytes kept: Int) {
         var left = ClientRequestLimits.evictedMax
         while left > 0, total.clientBytes > kept, let user = largestUser(by: \.clientBytes) {
@@ -332,7 +333,7 @@ public struct ClientRequestTable: Sendable {
         return nil
     }
 
-    /// For a user who can send no request again.
+    /// Removes all request IDs of a user who can never send a request again.
     mutating func removeAll(of user: UserName) {
         if usage(of: user).clients > 0 { removeClients(of: user) }
         if usage(of: user).names > 0 { _ = takeNames(of: user) }

@@ -63,8 +63,10 @@ extension CoordinationState {
         }
     }
 
-    /// Whether every later request with the ID gets this outcome. An ID of the application is sent again on purpose, also by another process.
-    /// So a rejection must not use it up. That a name is taken is the result of a claim, like a comparison that fails.
+    /// Whether the outcome is stored, so that every retry with this ID gets it.
+    ///
+    /// An application may reuse a named ID on purpose, even from another process, so a rejection must not use it up. A
+    /// taken name is an exception: it is the result of a claim, like a comparison that fails.
     func stores(_ outcome: Outcome, under id: ClientRequestID) -> Bool {
         switch outcome.result {
         case .success(.rejected(let rejection)):
@@ -129,8 +131,11 @@ extension CoordinationState {
         }
     }
 
-    /// A mirror has the first site's writes, but not their request IDs, which last for up to a day. So have its backups.
-    /// The revision began as the microseconds since 1970 at the takeover or the restore, and rises much more slowly than they do.
+    /// Whether a takeover or a restore began this history less than a day ago. Request IDs last for up to a day, and a
+    /// mirror and its backups have the first site's writes without their IDs.
+    ///
+    /// The revision began as the microseconds since 1970 and rises much more slowly, so the difference is the history's
+    /// age.
     private func isHistoryNew(at time: UInt64) -> Bool {
         guard revision.number >= Self.timedRevisionsMin, history.foundingRevision == nil,
             allows(.outcomesAfterTakeover),

@@ -14,7 +14,7 @@ struct DeadlineHeap<Item: Comparable & Sendable>: Sendable {
 
     var firstDeadline: UInt64? { entries.first?.deadline }
 
-    /// Drops the items that are gone, if they are most. `liveCount` is the number of the others.
+    /// Drops the items that are no longer live, if they are the majority. `liveCount` is the number of live items.
     mutating func prune(liveCount: Int, _ isLive: (Item) -> Bool) {
         guard entries.count > 2 * liveCount + 64 else { return }
         // A sorted array is a heap.

@@ -19,7 +19,7 @@ struct RequestingClient: Sendable {
     private var stored: [Numbered] = []
     private var forgotten = 0
 
-    /// A client without results keeps the memory for so many.
+    /// The number of results for which an idle client keeps memory allocated.
     private static let capacityKept = 4
 
     var operations: ArraySlice<Numbered> { stored[forgotten...] }

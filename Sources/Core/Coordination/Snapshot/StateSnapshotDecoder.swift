@@ -63,7 +63,7 @@ public struct StateSnapshotDecoder: Sendable {
     /// The ``ClusterHistory/id``, as soon as all that precedes the keys has been read.
     public var historyID: UInt64? { stage == .store ? history?.id ?? 0 : nil }
 
-    /// The same for the whole history.
+    /// The ``ClusterHistory``, as soon as all that precedes the keys has been read.
     public var wholeHistory: ClusterHistory? { stage == .store ? history ?? ClusterHistory() : nil }
 
     /// Adds the next bytes. After `complete` or `rejected`, nothing more may be added.

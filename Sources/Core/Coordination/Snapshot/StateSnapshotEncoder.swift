@@ -176,7 +176,7 @@ public struct StateSnapshotEncoder: Sendable {
 }
 
 extension CoordinationState {
-    /// Chunks of versions if they have no compacted versions.
+    /// `chunks` if the store has no compacted versions left and no migration is under way; otherwise `byKey`.
     public var fastestSnapshotFormat: SnapshotFormat {
         view.isSwept && !isMigrating ? .chunks : .byKey
     }

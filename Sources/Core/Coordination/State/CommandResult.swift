@@ -1,6 +1,6 @@
 public import MVCC
 
-/// The result of a ``Command``, if the store returned no error. Large and rare cases are `indirect`, as there.
+/// The result of a ``Command``, if the store returned no error. Large and rare cases are `indirect`, as in ``Command``.
 public enum CommandResult: Hashable, Sendable {
     case put(PutResult)
     case deleteRange(DeleteResult)
@@ -11,7 +11,7 @@ public enum CommandResult: Hashable, Sendable {
     case pledgeVote
     case grantLease(LeaseID, TimeToLive)
     case revokeLease
-    /// The lease has a hold, and stays.
+    /// The lease holds something, so it was broken and not revoked.
     case breakLease
     /// The TTL of each lease, in the order of the command; nil for leases that do not exist.
     case renewLeases([TimeToLive?])

@@ -17,7 +17,7 @@ extension CoordinationState {
 
     /// The state may have grown since a member admitted the command, so its entry is checked again.
     ///
-    /// A mutating function that changes nothing, so that it gets no copy of the state.
+    /// It changes nothing, and is `mutating` only to avoid a copy of the state.
     @inline(never)
     mutating func exceedsBudget(_ command: Command) -> Bool {
         #if Mutations
@@ -26,7 +26,7 @@ extension CoordinationState {
         return allows(.entryBudget) && steps(of: command) == nil
     }
 
-    /// It counts the steps of the commands from now on, until the store is replaced.
+    /// Counts the steps of commands from when it is set until the store is replaced.
     public var meter: StepMeter? {
         get { store.meter }
         set { store.meter = newValue }

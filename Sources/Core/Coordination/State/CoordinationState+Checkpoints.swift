@@ -7,7 +7,7 @@ extension CoordinationState {
     ) -> ApplyProgress {
         for member in result.corrupt where !members.isRemoved(member) {
             let alarm = Alarm(member: member, kind: .corrupt)
-            // It replaces an operator's alarm, which could be cleared.
+            // Replace an operator's alarm, because that one could be cleared.
             if allows(.lastingCorruptAlarms) { _ = alarms.apply(AlarmChange(alarm, isRaised: false)) }
             _ = alarms.apply(AlarmChange(alarm, isRaised: true, isOwn: true))
         }

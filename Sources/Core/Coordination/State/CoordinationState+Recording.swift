@@ -16,7 +16,8 @@ extension CoordinationState {
         let areDetached = changes.count > 16 && deletion == .delete && leases.noteIfAdjacentDeletions(changes)
         for change in changes {
             let (key, summary) = (change.current.key, change.summary)
-            // A lease that ends is removed with its keys. A put beside that makes a successor in a partition group a member.
+            // The keys of an ending lease are removed from the table with it. A put in the same write, which promotes a
+            // successor in a partition group, must still be recorded.
             if !areDetached, deletion == .delete || change.current.lease != .none { leases.note(summary, of: key) }
             if SystemKeyspace.contains(key) {
                 noteInRegistry(change)
@@ -55,7 +56,7 @@ extension CoordinationState {
         }
     }
 
-    /// Every write is. Only a mutation omits some.
+    /// Always true, except with a mutation.
     @inline(__always)
     private func isAudited(_ place: Place) -> Bool {
         #if Mutations

@@ -16,7 +16,7 @@ public struct CoordinationState: Sendable {
     private var runningHash: UInt64
     /// The state after the last complete entry, while some commands of a batch are applied and others are not.
     private var beforeBatch: (hash: UInt64, revision: Revision)?
-    // Both only save time, and are not part of the state.
+    // These two are caches, and are not part of the state.
     private var reusedFields = ReusedFields.lasting
     var checkedPermissions = CheckedPermissions()
     /// Whether an outcome has all its changes. Members need none: watchers read the store.
@@ -50,7 +50,7 @@ public struct CoordinationState: Sendable {
     /// The last entry of this log that has erased data; nil if there was none.
     public internal(set) var lastErasure: Erasure?
     var erasing: PendingErasure?
-    /// How often an operator has removed tokens since this value was created. It is not part of the state.
+    /// How often an operator has removed auth tokens since this value was created. It is not part of the state.
     public internal(set) var tokenClears = TokenClears()
     /// The entry that is being applied in slices.
     private var unfinished: Place?
@@ -161,7 +161,8 @@ public struct CoordinationState: Sendable {
         return admit(&envelope, at: place, about: payload, &budget)
     }
 
-    /// Call this before changes after which the entry is not complete.
+    /// Keeps the hash and the revision of the last complete entry. Call this before changes that do not complete the
+    /// entry.
     mutating func beginPartOfEntry() { if beforeBatch == nil { beforeBatch = (runningHash, revision) } }
 
     /// Checks permissions, conditions, alarms and quotas, then executes the command. The envelope is `inout` only to prevent copies.
@@ -201,7 +202,7 @@ public struct CoordinationState: Sendable {
         return underWay == nil ? progress : remember(progress)
     }
 
-    /// A mutating function that changes nothing, so that it gets no copy of the state.
+    /// Changes nothing, and is `mutating` only to avoid a copy of the state.
     private mutating func rejectionByLimits(of command: Command) -> Result<CommandResult, StoreError>? {
         if let rejection = alarms.prohibition(of: command),
             rejection != .noSpace || !passesNoSpace(command, hasID: underWay != nil)
@@ -423,7 +424,7 @@ public struct CoordinationState: Sendable {
         hash.add(UInt64(bitPattern: floor.number))
     }
 
-    /// Does nothing if more is compacted already.
+    /// Compacts the registries' keys, unless they are already compacted further.
     mutating func compactRegistries(before floor: Revision) {
         _ = store.apply(.compact(Compaction(revision: floor)), by: .registry, leaseExists: { _ in false })
     }

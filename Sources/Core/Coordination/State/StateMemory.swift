@@ -10,7 +10,7 @@ public struct StateMemory: Hashable, Sendable {
     public var clientIDs = 0
     public var requestIDs = 0
     public var audit = 0
-    /// Users, roles and tokens.
+    /// Users, roles and auth tokens.
     public var auth = 0
 
     public init() {}

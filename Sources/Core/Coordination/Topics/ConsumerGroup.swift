@@ -5,7 +5,7 @@ internal import Bytes
 /// Its encoding is the message `holdfast.v1.ConsumerGroup`.
 public struct ConsumerGroup: Hashable, Sendable {
     public var topic: Topic
-    /// Names how the members get the key of a message. If empty, they divide the messages by their offsets.
+    /// Names how the workers get the key of a message. If empty, they divide the messages by their offsets.
     public var key: [UInt8]
     /// The position of a partition is the consumer `GROUP/NUMBER` with this at its end.
     ///
@@ -58,14 +58,14 @@ public struct ConsumerGroup: Hashable, Sendable {
     }
 }
 
-/// What a member that joins a consumer group expects of it.
+/// What a worker that joins a consumer group expects of it.
 public struct ConsumerJoin: Hashable, Sendable {
     public let topic: Topic
     public let partitions: Int
     /// As in ``ConsumerGroup/key``.
     public let key: [UInt8]
 
-    /// The key of the libraries, which is a function of the program.
+    /// The key name that the client libraries send, where a function of the program computes the key.
     private static let function = Array("function".utf8)
 
     /// Nil unless there are 1 to ``TopicLimits/consumersMax`` partitions, and the key is empty or could be the name of a consumer.
@@ -76,10 +76,10 @@ public struct ConsumerJoin: Hashable, Sendable {
         (self.topic, self.partitions, self.key) = (topic, partitions, key)
     }
 
-    /// What a new group gets.
+    /// The record that a new group gets.
     var newGroup: ConsumerGroup { group(suffix: count + (key.isEmpty ? [] : Array("-key-".utf8) + key)) }
 
-    /// What the same program has made of a group before ``Feature/consumerGroups``.
+    /// The record that matches a group which the same program created before ``Feature/consumerGroups``.
     var oldGroup: ConsumerGroup {
         var old = group(suffix: key.isEmpty || key == Self.function ? [] : count + "-by-".utf8 + key)
         old.hasOldHash = !key.isEmpty

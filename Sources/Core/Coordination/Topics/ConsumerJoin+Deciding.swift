@@ -4,11 +4,11 @@
 
 internal import MVCC
 
-/// Members that divided a topic in different ways would each skip messages of the others. So a group has only one way.
+/// Workers that divided a topic in different ways would each skip messages of the others. So a group has only one way.
 extension ConsumerJoin {
-    /// The record of the group that this member may join.
+    /// The record of the group that this worker may join.
     ///
-    /// - Parameter state: with all members, unless its settings have a record. For a new group it is empty.
+    /// - Parameter state: with all workers, unless its settings have a record. For a new group it is empty.
     func admit(to name: [UInt8], _ state: PartitionGroup, in registry: RegistryView) throws(RegistryError)
         -> ConsumerGroup
     {
@@ -53,7 +53,8 @@ extension ConsumerJoin {
         return found
     }
 
-    /// A group that fails halfway would leave positions that keep other consumers out.
+    /// Checks that the positions of all partitions can be stored. A group that fails halfway would leave positions that
+    /// keep other consumers out.
     private func checkRoom(for last: [UInt8], beside own: Int, in registry: RegistryView) throws(RegistryError) {
         guard Topic.isName(last) else {
             throw RegistryError(
@@ -88,7 +89,7 @@ extension ConsumerJoin {
 }
 
 extension ConsumerGroup {
-    /// Whether the note and the members of a group without a record agree with this one.
+    /// Whether the note and the workers of a group without a record agree with this one.
     fileprivate func fits(_ state: PartitionGroup) -> Bool {
         // Consumers of 0.2.0 have no metadata, and name only the topic in their note.
         let known = [statement, suffix.isEmpty ? Self.phrase + topic.name : nil]
@@ -96,12 +97,12 @@ extension ConsumerGroup {
             && state.members.allSatisfy { $0.hasKnownUse ? admits($0) : suffix.isEmpty }
     }
 
-    /// For a member that joins without a ``ConsumerJoin``.
+    /// For a worker that joins without a ``ConsumerJoin``.
     func admits(_ member: PartitionMember) -> Bool { member.statesUse && member.metadata == statement }
 }
 
 extension PartitionGroup {
-    /// For errors.
+    /// What the group is used for, as text for errors.
     fileprivate var use: String {
         if let consumers = settings.consumers {
             let key = consumers.key.isEmpty ? "offset" : "the key \(String(decoding: consumers.key, as: UTF8.self))"
@@ -112,8 +113,8 @@ extension PartitionGroup {
             ?? "group of the worker \(String(decoding: members.first?.name ?? [], as: UTF8.self))"
     }
 
-    /// Whether ``partition(of:)`` is where the work on a key is. It is not for consumers that divide their topic by offsets,
-    /// and unknown for those that have not recorded how they do it.
+    /// Whether ``partition(of:)`` finds the partition that processes a key. False for consumers that divide their topic
+    /// by offsets, and for those that have not recorded how they divide it.
     public var routesKeys: Bool {
         settings.consumers.map { !$0.key.isEmpty }
             ?? !(ConsumerGroup.isStatement(settings.note) || members.contains(where: \.statesUse))

@@ -1,6 +1,6 @@
 public import MVCC
 
-/// How far a consumer is behind, and how close the topic's retention has come.
+/// How far a consumer is behind, and how close its unread messages are to the topic's retention limits.
 public struct ConsumerLag: Hashable, Sendable {
     public let topic: String
     public let consumer: String
@@ -16,7 +16,7 @@ public struct ConsumerLag: Hashable, Sendable {
     /// - Parameters:
     ///   - steps: each topic and each consumer takes one.
     ///   - time: cluster time in nanoseconds.
-    /// - Returns: them, and the key at which to continue; nil after the last one.
+    /// - Returns: the lags, and the key at which to continue; nil after the last one.
     public static func page(from key: [UInt8], steps: Int, in store: StoreView, at time: UInt64)
         -> (lags: [ConsumerLag], next: [UInt8]?)
     {

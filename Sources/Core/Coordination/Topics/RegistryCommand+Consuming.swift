@@ -1,7 +1,8 @@
 internal import MVCC
 
 extension RegistryCommand {
-    /// The clients name a consumer's lock `holdfast/consumers/TOPIC/CONSUMER`, and a member of a consumer group `consumer-LEASE`.
+    /// The clients name a consumer's lock `holdfast/consumers/TOPIC/CONSUMER`, and a worker of a consumer group
+    /// `consumer-LEASE`.
     private static let (lockPrefix, memberPrefix) = ("holdfast/consumers/", "consumer-")
     private static let metadataBytesMax = 512
 

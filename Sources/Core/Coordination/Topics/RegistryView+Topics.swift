@@ -47,7 +47,8 @@ extension RegistryView {
         changes.append(.deleteRange(DeleteRangeOperation(KeyRange(key: messages.key, end: topic.key(of: last + 1)))))
     }
 
-    /// Hides them all, and deletes the first. A publish deletes more than it adds, so publishers cannot outrun the sweep.
+    /// Hides all messages before `offset`, and deletes the oldest of them. A publish deletes more than it adds, so
+    /// publishers cannot outrun the sweep.
     func deletingMessages(of topic: Topic, before offset: Int64, added: Int = 0) -> [MVCC.Operation] {
         HiddenKeys(below: topic.messagesKey, before: topic.key(of: offset), adding: store)
             .deleting(atMost: added + bounds.keysAtOnce, in: store)
@@ -77,7 +78,8 @@ extension RegistryView {
         return last
     }
 
-    /// The same below ``Feature/sweeps``. The number is limited, so a much stricter retention takes effect over several publishes.
+    /// The last offset to delete below ``Feature/sweeps``. The number of deletions is limited, so a much stricter
+    /// retention takes effect over several publishes.
     private func lastOutdated(
         of messages: KeyRange, _ retention: TopicRetention, _ end: TopicEnd, _ added: Int
     ) -> Int64? {
@@ -110,7 +112,7 @@ extension TopicRetention {
 }
 
 extension Topic {
-    /// When messages have to be deleted for their age, or the topic has to be looked at again; nil without an age limit.
+    /// When messages have to be deleted for their age, or the topic must be checked again; nil without an age limit.
     func nextTrim(in store: StoreView, at time: UInt64) -> UInt64? {
         guard let age = store.get(recordKey).map({ TopicRecord($0.value).retention.milliseconds }), age > 0 else {
             return nil

@@ -42,7 +42,8 @@ public struct Topic: Hashable, Sendable {
     /// The prefix of its messages' keys. The offset follows it.
     var messagesKey: [UInt8] { part("m") }
     public var messages: KeyRange { KeyRange.prefix(messagesKey) }
-    /// Without those that a deletion or the retention has hidden, and that wait for their `Sweep`.
+    /// The keys of the messages, except those that a deletion or the retention has hidden and that wait for their
+    /// `Sweep`.
     func keptMessages(in store: StoreView) -> KeyRange {
         guard let hidden = HiddenKeys(below: messagesKey, in: store) else { return messages }
         #if Mutations
@@ -51,7 +52,7 @@ public struct Topic: Hashable, Sendable {
         return KeyRange(key: hidden.range.end, end: messages.end)
     }
 
-    /// The same from an offset on.
+    /// The keys of the kept messages from an offset on.
     func keptMessages(from offset: Int64, in store: StoreView) -> KeyRange {
         var kept = keptMessages(in: store)
         if case let first = key(of: offset), KeyRange.precedes(kept.key, first) { kept.key = first }

@@ -1,7 +1,8 @@
 internal import Bytes
 internal import MVCC
 
-/// The time by which messages age: cluster time, less what a second site's was ahead of the first one's at a takeover.
+/// The clock by which messages age: cluster time, minus the lead that a second site's cluster time had over the first
+/// site's at a takeover.
 enum TopicClock {
     private static let key = SystemKeyspace.prefix + Array("topic-clock".utf8)
 

@@ -17,7 +17,7 @@ public enum TopicCommand: Hashable, Sendable {
 public enum TopicResult: Hashable, Sendable {
     /// Whether the topic is new.
     case configured(isNew: Bool)
-    /// The same, with all limits that the topic has now.
+    /// Whether the topic is new, and all limits that it has now.
     case updated(isNew: Bool, TopicRetention)
     /// The offset of the first message; the others follow it.
     case published(first: Int64)

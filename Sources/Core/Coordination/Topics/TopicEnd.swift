@@ -40,7 +40,8 @@ struct TopicEnd: Hashable, Sendable {
         return store.get(floorKey).map { Topic.offset(inKey: $0.value) } ?? floor(afterRestores: restores(revision))
     }
 
-    /// The floor of a history that begins at this revision. Offsets start at the same time of day, beyond any floor of restores by 2⁴⁰.
+    /// The floor of a history that begins at this revision. Like revisions, offsets are raised by the time of day, on
+    /// top of any floor from restores below feature level 5.
     ///
     /// - Parameter store: its revision is raised already, see `CoordinationState.firstRaise(of:)`.
     static func floor(from first: Revision, after store: StoreView, mayBeFromEtcd: Bool) -> PutOperation {

@@ -11,7 +11,7 @@ struct TopicTail {
         var record = topic == .audit ? TopicRecord(TopicLimits.auditRetention, first: 1) : nil
         var end: TopicEnd?
         store.scanBackwards(from: key) { found, value in
-            // The keys of a topic differ from the last byte of the record's key on.
+            // The keys of one topic share the record's key up to its last byte.
             let isOfTopic = key.withUnsafeBytes { found.begins(with: UnsafeRawBufferPointer(rebasing: $0.dropLast())) }
             guard isOfTopic, found.count >= key.count else { return false }
             switch found[key.count - 1] {

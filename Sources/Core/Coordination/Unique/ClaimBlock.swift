@@ -19,7 +19,7 @@ public struct ClaimBlock: Hashable, Sendable {
             (self.name, self.until, self.formerOwner) = (name, until, formerOwner)
         }
 
-        /// Later for one that lasts longer.
+        /// The end for comparisons: `.max` if the reason never ends.
         public var end: UInt64 { until == 0 ? .max : until }
 
         /// One reason in place of two: it lasts as long as the longer one, and allows a former owner only if both do.
@@ -48,13 +48,13 @@ public struct ClaimBlock: Hashable, Sendable {
 
     public func isOver(at time: UInt64) -> Bool { until != 0 && until <= time }
 
-    /// Those that have not ended.
+    /// The reasons that have not ended.
     public func reasons(at time: UInt64) -> [Reason] { reasons.filter { $0.end > time } }
 
     /// Whether it has the format from before ``OldFeature/nameRules``.
     var isPlain: Bool { reasons.count == 1 && reasons[0].name.isEmpty }
 
-    /// It never shortens another reason.
+    /// Adds a reason, without shortening any other.
     mutating func add(_ reason: Reason) {
         let same = reasons.firstIndex { $0.name == reason.name && $0.formerOwner == reason.formerOwner }
         guard same != nil || reasons.count >= Self.reasonsMax else { return reasons.append(reason) }
@@ -127,8 +127,8 @@ extension ClaimBlock.Reason {
 extension NameForms {
     /// The blocks and quarantines that cover a value with these forms. Nil if the search takes too long.
     ///
-    /// A quarantine covers what its claim has covered. A block is a word, as a reserved one is, and covers that in every spelling.
-    /// A hidden block covers only the forms that its word had.
+    /// A quarantine covers the forms that its claim covered. A block covers its word in every spelling, like a reserved
+    /// word. A hidden block covers only the forms that its word had.
     ///
     /// - Parameters:
     ///   - read: reads a key.

@@ -27,7 +27,7 @@ extension ClaimChanges {
         }
     }
 
-    /// Those of the value itself, and not of values that look like it.
+    /// The reasons for the value itself, without those for values that look like it.
     private mutating func ownReasons(_ name: ClaimName, _ policy: NamingPolicy) -> [ClaimBlock.Reason] {
         block(name)?.reasons.filter { policy.forms(of: $0, under: name.value)[0] == name.value } ?? []
     }
@@ -63,7 +63,7 @@ extension ClaimChanges {
         }
     }
 
-    /// All that cover a value with these look-alike forms.
+    /// All reasons that cover a value with these look-alike forms.
     mutating func reasons(against name: ClaimName, _ lookalikes: [[UInt8]], _ policy: NamingPolicy)
         throws(RegistryError) -> [ClaimBlock.Reason]
     {

@@ -49,7 +49,7 @@ extension ClaimChanges {
             guard receiver != record.owner else { return Claim(step.name, record) }
             // The receiver must be allowed to claim the value itself, and the value counts towards its limit.
             try checkUser(receiver, in: namespace)
-            // Its holder could no longer use a lease that has the claim of another user.
+            // The former owner could no longer use its lease if another user's claim were attached to it.
             guard !namespace.ownersAreUsers || registry.user.isEmpty || record.lease == .none else {
                 throw RegistryError(.notOwner, "the claim has its owner's lease: confirm it without that first")
             }

@@ -61,7 +61,7 @@ struct ClaimChanges {
     /// The operations that make the changes in the store.
     var operations: [MVCC.Operation] {
         var operations: [MVCC.Operation] = []
-        // With room for the record in the journal.
+        // Reserve room for the record in the registry journal.
         operations.reserveCapacity(changes.count + 2)
         for place in changes.indices where changes[place].kept != changes[place].stored {
             let key = changes[place].key

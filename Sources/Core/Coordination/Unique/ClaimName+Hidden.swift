@@ -35,7 +35,7 @@ extension ClaimName {
 }
 
 extension ClaimBlock.Reason {
-    /// - Parameter name: any of the namespace.
+    /// - Parameter name: any name in the namespace.
     func hidden(under forms: [[UInt8]], of name: ClaimName) -> Self {
         Self(
             name: forms.flatMap { name.with($0).hidden.value }, until: until,
@@ -44,7 +44,7 @@ extension ClaimBlock.Reason {
 
     /// Whether it is a quarantine after a claim of this owner.
     ///
-    /// - Parameter name: any of the namespace.
+    /// - Parameter name: any name in the namespace.
     func isOf(_ owner: [UInt8], _ name: ClaimName) -> Bool {
         formerOwner == (ClaimName.isHidden(formerOwner) ? name.with(owner).hidden.value : owner)
     }

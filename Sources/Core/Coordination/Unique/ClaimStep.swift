@@ -29,7 +29,8 @@ public struct ClaimStep: Hashable, Sendable {
         case rename(to: [UInt8], original: [UInt8], Terms, metadata: [UInt8])
         /// Prevents claims of the value for this time; 0 for forever. A current owner keeps it.
         case block(milliseconds: UInt64)
-        /// The same with the value as it was written. If the step has an owner, that one can still claim the value: a quarantine.
+        /// Like `block`, with the value as it was written. If the step has an owner, that owner can still claim the
+        /// value: a quarantine.
         case blockAsWritten(original: [UInt8], milliseconds: UInt64)
         case unblock
     }

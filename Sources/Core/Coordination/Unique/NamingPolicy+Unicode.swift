@@ -88,7 +88,7 @@ extension NamingPolicy {
         #if Mutations
             if typed != normalised, hasMutation(.comparesOnlyFoldedSkeleton) { return forms }
         #endif
-        // In ASCII only the capital I has another prototype than its small letter.
+        // In ASCII, only the capital I has a different confusable prototype than its small letter.
         let mayDiffer = steps.contains(.email) || typed.contains { $0 >= 0x80 || $0 == UInt8(ascii: "I") }
         if mayDiffer, typed != normalised { add(withoutIgnoredParts(typed)) }
         return forms
@@ -109,7 +109,8 @@ extension NamingPolicy {
         throw Failure(reason: "mixes the scripts \(scripts.joined(separator: " and "))")
     }
 
-    /// Whether a value with these forms would collide with a claim of the word in any spelling. It is so for reserved words and for blocks.
+    /// Whether a value with these forms would collide with a claim of the word in any spelling. Reserved words and
+    /// blocks are matched in this way.
     func isWord(_ word: [UInt8], like forms: NameForms) -> Bool {
         guard let own = try? self.forms(of: word) else { return false }
         if own.all.contains(where: forms.all.contains) { return true }
@@ -137,7 +138,7 @@ extension NamingPolicy {
         if folded.hasAmbiguousDirection { throw Failure(reason: "can be read from left to right as another name") }
     }
 
-    /// A word that the policy rejects has none, because no client can claim it anyway.
+    /// All forms of the reserved words. A word that the policy rejects has none, because no client can claim it anyway.
     var formsOfReservedValues: [UInt8] {
         var all: [[UInt8]] = []
         for word in reserved.split(separator: UInt8(ascii: "\n")) {

@@ -106,7 +106,7 @@ public struct NamingPolicy: Hashable, Sendable {
 
     private func checkReserved(_ forms: NameForms) throws(Failure) {
         guard !reserved.isEmpty else { return }
-        // The stored forms spare most values the work of folding each word.
+        // The stored forms accept most values without folding each reserved word.
         if steps.contains(.unicode) {
             let stored = reservedForms.split(separator: UInt8(ascii: "\n"))
             let similar =
@@ -146,7 +146,7 @@ extension NamingPolicy {
         return mailbox(local) + [UInt8(ascii: "@")] + Self.lowercased(domain)
     }
 
-    /// What counts of the part before the `@`.
+    /// The significant part of what precedes the `@`.
     func mailbox(_ written: ArraySlice<UInt8>) -> [UInt8] {
         var local = written
         if steps.contains(.withoutTag), let plus = local.firstIndex(of: UInt8(ascii: "+")), plus > local.startIndex {

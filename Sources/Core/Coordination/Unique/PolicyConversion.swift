@@ -11,7 +11,7 @@ public import MVCC
 ///
 /// The forms follow from what the owners wrote. So it does no harm to meet a claim or block again under its new form.
 public struct PolicyConversion: Hashable, Sendable {
-    /// A slice ends after so many names, or bytes. Its changes then fit into one step of a mirror.
+    /// The maximum number of names, and of bytes, in one slice. Its changes then fit into one step of a mirror.
     public static let namesMax = 128
     private static let bytesMax = 32 << 10
 

@@ -92,8 +92,11 @@ extension UniqueCommand {
         return .done([.put(PutOperation(key: key, value: value))], .unique(.allocated(last + 1)))
     }
 
-    /// In a new history a sequence jumps to the first revision, which is a time in microseconds: an earlier history may have gone on,
-    /// also with a sequence that the copy lacks. One that is beyond it already jumps by the microseconds since its last use.
+    /// The last allocated number of a sequence.
+    ///
+    /// After a restore or a takeover a sequence jumps to the history's first revision, which is a time in microseconds,
+    /// because the earlier history may have allocated more, even in a sequence that the copy lacks. A sequence that is
+    /// already higher jumps by the microseconds since its last use.
     private static func lastNumber(of sequence: KeyValue?, in store: StoreView) -> UInt64 {
         let last = sequence?.value.reduce(0 as UInt64) { $0 << 8 | UInt64($1) } ?? 0
         let used = sequence?.modified ?? .zero

@@ -35,7 +35,7 @@ extension UniqueCommand {
 
 extension ClaimStep {
     fileprivate func allEffects(_ permitted: (KeyAccess) -> Bool) -> Bool {
-        // Only a user who may change the rules may pass them.
+        // Only a user who may change the rules may bypass them.
         if options.contains(.restores), !permitted(.writes(KeyRange(key: ClaimName.namespaceKey(name.namespace)))) {
             return false
         }

@@ -4,7 +4,8 @@ public import MVCC
 public enum UniqueCommand: Hashable, Sendable {
     /// Executes all steps, or none. The error names every step that cannot be executed.
     case change([ClaimStep])
-    /// The same, for clients that read the outcome from a topic: a ``ClaimsOutcome`` there contains what was done, or why nothing was.
+    /// Like `change`, for clients that read the outcome from a topic: a ``ClaimsOutcome`` there contains what was done,
+    /// or why nothing was.
     case submit([ClaimStep], outcome: Topic)
     /// Allocates this many numbers, none of which was allocated before.
     case allocate(sequence: [UInt8], count: UInt64)
@@ -12,7 +13,8 @@ public enum UniqueCommand: Hashable, Sendable {
     case define(UniqueDefinition)
     /// Changes only the rules that it names.
     case update(NamespaceUpdate)
-    /// Stops new claims in the namespace for a while, so that a member can read all claims for a new policy.
+    /// Begins a *standstill*: stops new claims in the namespace for a while, so that a member can read all claims for a
+    /// new policy.
     case standStill(namespace: [UInt8], version: UInt64)
     /// Gives claims and blocks the look-alike forms of a new policy, and extends the standstill that began at that revision.
     /// The forms of claims have no effect without the step `lookalike`, so any number of entries can precede the policy that adds it.
@@ -27,7 +29,7 @@ public enum UniqueCommand: Hashable, Sendable {
     /// Deletes a namespace. Unless it is forced, there must be no claims and blocks.
     case remove(namespace: [UInt8], isForced: Bool)
 
-    /// It tells which feature level the command needs.
+    /// The kind of entry, which determines the feature level that the command needs.
     var kind: CommandFormat.Kind {
         switch self {
         case .change(let steps), .submit(let steps, _):

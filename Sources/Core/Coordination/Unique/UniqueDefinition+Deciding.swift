@@ -49,7 +49,8 @@ extension ClaimChanges {
         count(.prefix(ClaimName.claims(in: namespace))) + count(.prefix(ClaimName.blocks(in: namespace))) > 0
     }
 
-    /// Whether all claims and blocks of a namespace have ended. Throws if too many blocks have, whose sweep is then due.
+    /// Whether all claims and blocks of a namespace have ended. Throws if there are too many ended blocks to read; a
+    /// sweep will delete them.
     func isEmpty(_ namespace: [UInt8]) throws(RegistryError) -> Bool {
         var left = registry.allows(.sweeps) ? registry.bounds.keysPerSweep : .max
         var isEmpty = count(.prefix(ClaimName.claims(in: namespace))) == countEnded(in: namespace)

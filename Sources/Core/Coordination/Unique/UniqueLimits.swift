@@ -15,7 +15,7 @@ public enum UniqueLimits {
     /// The number of keys of claims from which on a lease cannot get another claim. A claim has up to five keys,
     /// and the entry that ends the lease deletes them all and begins their quarantines.
     public static let keysPerLeaseMax = 2_048
-    /// The same below ``Feature/sweeps``, where all keys of the lease count.
+    /// The same limit below ``Feature/sweeps``, where all keys of the lease count.
     static let formerKeysPerLeaseMax = 16_384
     /// Bytes of the text that lists the allowed characters: enough for each of them.
     public static let allowedBytesMax = 256

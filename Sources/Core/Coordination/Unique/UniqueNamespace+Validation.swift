@@ -52,8 +52,8 @@ extension UniqueNamespace {
 }
 
 extension NamingPolicy.Steps {
-    /// Mail servers ignore case, so `Ann@` and `ann@` must have one owner. A namespace that tells them apart already keeps doing so,
-    /// because they may have two.
+    /// Adds `lowercase` to a new email policy: mail servers ignore case, so `Ann@` and `ann@` must have one owner. A
+    /// namespace that already distinguishes them keeps doing so, because they may have two owners.
     fileprivate func completed(after old: Self) -> Self {
         #if Mutations
             if keepsCaseOfAddresses, hasMutation(.emailKeepsCase) { return self }

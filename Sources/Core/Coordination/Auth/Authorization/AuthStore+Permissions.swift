@@ -39,7 +39,7 @@ extension AuthStore {
         return ranges
     }
 
-    /// The same for the keys of the registries.
+    /// Like ``readableRanges(_:)``, for the keys of the registries.
     public func readableRangesOfRegistries(_ principal: Principal?) throws(AuthError) -> [KeyRange] {
         var ranges = [KeyRange.prefix(SystemKeyspace.prefix)]
         let rejection = evaluate(principal) { user in
@@ -79,7 +79,8 @@ extension AuthStore {
         guard adminError(principal) != nil else { return nil }
         if let rejection = anyUserError(principal) { return rejection }
         guard attached.count(of: lease) > 0 else { return nil }
-        // The holders of locks need no new login after each change of a user.
+        // A lease with only registry keys, such as locks, is checked at the current revision. Otherwise every lock
+        // holder would need a new login after each change of a user.
         let current = attached.hasOwnKeys(lease) ? principal : principal.map { Principal($0.user, at: revision) }
         return evaluate(current) { user in
             user.coversOwnKeys(of: lease, attached, writing: true)
@@ -87,7 +88,8 @@ extension AuthStore {
         }
     }
 
-    /// A permission for the first key of a lock or group is enough to get an entry there. Returns all its keys.
+    /// The keys of the lock or group that `key` belongs to, if the user may join it; nil otherwise. Joining needs only
+    /// the permission for its first key.
     private func usableRegistry(of key: [UInt8], _ user: RolesOfUser) -> KeyRange? {
         key.indices.dropFirst(SystemKeyspace.prefix.count).first { end in
             [0, UInt8(ascii: "/")].contains(key[end]) && user.permits(.writes(KeyRange(key: Array(key[...end]))))
@@ -147,7 +149,7 @@ extension AuthStore {
 }
 
 extension LeasedKeys {
-    /// Whether a client has attached keys to the lease, beside those of registries.
+    /// Whether the lease has keys outside the registries.
     fileprivate func hasOwnKeys(_ lease: LeaseID) -> Bool {
         count(of: lease) > count(of: lease, in: SystemKeyspace.range)
     }

@@ -4,12 +4,13 @@
 
 internal import MVCC
 
-/// A stored result may be from before authentication was enabled, or before a permission was revoked.
+/// Filters stored results, which may date from before authentication was enabled or a permission was revoked.
 extension AuthStore {
     /// The result without its keys and claims, unless the user may read all of them now.
     func part(of result: CommandResult, readableBy user: UserName) -> CommandResult {
         guard isEnabled else { return result }
-        // The result does not name its key. A repetition of the request, which does, gets the number.
+        // A sum does not name its key, so the permission cannot be checked. A retry of the request names the key, and
+        // gets the number.
         if case .registry(let registry) = result, case .key(.sum(_, let isAdded)) = registry.result {
             return .registry(RegistryResult(.key(.sum(0, isAdded: isAdded))))
         }

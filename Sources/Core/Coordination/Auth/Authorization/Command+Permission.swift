@@ -19,7 +19,7 @@ extension Command {
         case .registry(.unique(.convert), nil), .registry(.unique(.resume), nil): .membership
         case .registry(.deadline(.due), nil): .membership
         case .registry(.deadline, _): .administration
-        // It compacts the history of all registries.
+        // Erasing a message compacts the history of all registries.
         case .registry(.topic(.erase), _): .administration
         case .registry: .effects
         case .conditional(_, let command): command.requirement
@@ -64,7 +64,8 @@ extension Command {
         }
     }
 
-    /// Whether it may have fencing tokens from ``Feature/fencedAdministration``, although it takes no request ID.
+    /// Whether this administrative command may have fencing tokens (``Feature/fencedAdministration``). It takes no
+    /// request ID.
     public var isFencedAdministration: Bool {
         switch self {
         case .auth, .policy, .alarm: requirement == .administration
@@ -101,7 +102,7 @@ extension Fence {
 }
 
 extension AuthCommand {
-    /// A user who has presented a password or a token needs no other permission to get a token or to extend it.
+    /// A user who has presented a password or an auth token needs no other permission to get a token or to extend it.
     var requirement: RequiredPermission {
         switch self {
         case .authenticate, .extendToken, .noteCertificate: .membership

@@ -44,7 +44,8 @@ extension CoordinationState {
     private mutating func checkPermissions(_ envelope: inout CommandEnvelope) -> AuthError? {
         let command = envelope.conditions.fences.isEmpty ? envelope.command : envelope.nested
         let user = envelope.principal?.user
-        // Such a command is not executed. Checking its leases and stand-ins is a part of the work that it must not cause.
+        // A command over budget is not executed. Skip the check of its leases and stand-ins, which would be expensive
+        // too.
         let isOverBudget = envelope.command.hasCostlyTransaction && exceedsBudget(envelope.command)
         var checked: Set<LeaseID> = []
         // The first lease that fails ends the check.

@@ -27,12 +27,14 @@ struct RolesOfUser {
         }
     }
 
-    /// The same for writing the lease's keys in the registries. `otherwise` may return a range for a key that no permission covers.
+    /// Whether the user may write all keys of the lease in the registries. `otherwise` may return a range for a key
+    /// that no permission covers.
     func coversRegistryKeys(
         of lease: LeaseID, _ attached: LeasedKeys, otherwise: ([UInt8]) -> KeyRange? = { _ in nil }
     ) -> Bool {
         attached.allKeys(of: lease, in: SystemKeyspace.range) { key in
-            // These follow other keys, and need no permission of their own.
+            // Index keys of claims and entries of candidates belong to another key, and need no permission of their
+            // own.
             if ClaimName.isFollower(key) { return .prefix(Array(key[...ClaimName.root.count])) }
             if LockName.isCandidate(key) { return .prefix(LockName.candidates) }
             return range(around: key, writing: true) ?? otherwise(key)

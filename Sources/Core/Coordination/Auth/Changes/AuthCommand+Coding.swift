@@ -1,7 +1,7 @@
 internal import Bytes
 internal import MVCC
 
-/// Encodes changes of users, roles and tokens, for commands and for snapshots.
+/// Encodes changes of users, roles and auth tokens, for commands and for snapshots.
 extension AuthCommand {
     var kind: CommandFormat.Kind {
         switch self {

@@ -1,7 +1,8 @@
 public import Bytes
 public import MVCC
 
-/// A change of users, roles, permissions or tokens. It contains hashes of passwords and digests of tokens, so the log holds no secrets.
+/// A change of users, roles, permissions or auth tokens. It contains hashes of passwords and digests of auth tokens, so
+/// the log holds no secrets.
 public enum AuthCommand: Hashable, Sendable {
     case enable
     case disable
@@ -17,7 +18,7 @@ public enum AuthCommand: Hashable, Sendable {
     case revokePermission(KeyRange, from: RoleName)
     /// A member has checked the user's password, against the users and roles at this revision.
     case authenticate(UserName, checkedAt: AuthRevision, NewToken?)
-    /// Extends the lifetime of a token that was used.
+    /// Extends the lifetime of an auth token that was used.
     case extendToken(SHA256Digest)
     /// Rejects every certificate with this key.
     case revokeCertificate(UserCertificate)
@@ -26,7 +27,7 @@ public enum AuthCommand: Hashable, Sendable {
     /// A member has seen a user's new certificate, and all members can warn before it expires.
     case noteCertificate(UserCertificate)
 
-    /// A token for the token table. Self-contained tokens are not stored there.
+    /// An auth token for the token table. Self-contained tokens are not stored there.
     public struct NewToken: Hashable, Sendable {
         public var digest: SHA256Digest
         /// How long the token is valid without being used, in nanoseconds.

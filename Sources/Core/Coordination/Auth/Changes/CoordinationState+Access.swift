@@ -9,7 +9,7 @@ internal import MVCC
 extension CoordinationState {
     mutating func change(_ command: AuthCommand, at place: Place) -> ApplyProgress {
         let (time, before) = (time(at: place), (auth.isEnabled, auth.revision))
-        // A restore with its revisions can bring the record to a lower feature level.
+        // After a restore that keeps the revisions, the access record can exist below its feature level.
         let keepsRecord = allows(.accessRecord) || auth.record != nil
         let unixSeconds = keepsRecord ? (history.unixNanoseconds(at: time) ?? 0) / 1_000_000_000 : nil
         var changes = StableHash()
@@ -27,7 +27,7 @@ extension CoordinationState {
         return .done(Outcome(result: .success(response), revision: revision))
     }
 
-    /// A request of a new user with this name is no repetition of them.
+    /// Removes a deleted user's request IDs, so that a request of a new user with this name does not count as a retry.
     private mutating func forgetRequests(of user: UserName) {
         #if Mutations
             if operations.usage(of: user).names > 0, hasMutation(.requestIDsPassToNamesake) { return }
@@ -48,7 +48,8 @@ extension CoordinationState {
         return (state, SHA256.of(digest.bytes + limited.encode()))
     }
 
-    /// This state with the users and roles of another history, less what this one has taken away since `first`.
+    /// This state with the users and roles of another history, minus the access that this history has revoked since
+    /// `first`.
     public func withChangesOfAccess(since first: AuthStore, appliedTo other: AuthStore) -> CoordinationState {
         var state = self
         if other.isEnabled || !auth.isEnabled { state.auth.rebase(from: first, onto: other) }

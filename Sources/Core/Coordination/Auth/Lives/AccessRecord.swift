@@ -1,18 +1,20 @@
 internal import Bytes
 
-/// Which credentials have ended. A name can return, so each login is compared with the *life* of its user.
+/// Which credentials have ended. A deleted user's name can be used again, so each login is compared with the *life* of
+/// its user: the time from `user add` to `user delete`.
 ///
-/// It begins with the first change at ``Feature/accessRecord``. Until then every change of users or roles outdates all logins.
+/// The record begins with the first change at ``Feature/accessRecord``. Until then every change of users or roles
+/// outdates all logins.
 struct AccessRecord: Hashable, Sendable {
     /// The time from `user add` to `user delete`.
     struct Life: Hashable, Sendable {
-        /// Logins from before this revision were those of another user.
+        /// Logins from before this revision belong to an earlier user with this name.
         var since = AuthRevision.none
-        /// The same for logins with a password.
+        /// Logins with a password from before this revision have ended.
         var passwordSince = AuthRevision.none
         /// When the name was last deleted, in seconds since 1970. Only certificates that begin later name this user.
         var certificatesAfter: UInt64 = 0
-        /// The exceptions from that, the oldest first.
+        /// The keys of certificates that are accepted despite `certificatesAfter`, oldest first.
         var acceptedKeys: [UInt64] = []
         /// The validity of the certificate that began last, of those that members have seen.
         var newest = CertificateValidity(begins: 0, ends: 0)
@@ -24,7 +26,7 @@ struct AccessRecord: Hashable, Sendable {
     var lives: [UserName: Life] = [:]
     /// When each name that has no user was deleted, in seconds since 1970.
     private(set) var deletions: [UserName: UInt64] = [:]
-    /// Any name may have been deleted up to this time.
+    /// Deletions up to this time were dropped from the record, so any name may have been deleted until then.
     private(set) var forgottenThrough: UInt64 = 0
     /// The keys of revoked certificates, each with the end of its certificate.
     var revokedKeys: [UInt64: UInt64] = [:]
@@ -52,7 +54,7 @@ struct AccessRecord: Hashable, Sendable {
         deletions = deletions.filter { [forgottenThrough] in $0.value > forgottenThrough }
     }
 
-    /// For a history whose revisions of users do not continue those in the record.
+    /// Invalidates earlier logins. For a history whose revisions of users do not continue those in the record.
     mutating func outdateLogins(before revision: AuthRevision) {
         validSince = revision
         for user in Array(lives.keys) { (self[user].since, self[user].passwordSince) = (.none, .none) }

@@ -4,7 +4,8 @@
 
 internal import MVCC
 
-/// What a store keeps of another one. Whichever way users get into a cluster, no credential that has ended works again.
+/// Merges users and roles from another store, in a restore, a mirror or a takeover. No credential that has ended
+/// becomes valid again.
 extension AuthStore {
     /// A revoked key is never valid again, at any site.
     mutating func addRevocations(of other: AuthStore) {
@@ -15,13 +16,13 @@ extension AuthStore {
         revision = revision.next
     }
 
-    /// Call this when the revision no longer continues that of the logins.
+    /// Invalidates all logins. Call this when the revision no longer continues the one at which they were issued.
     mutating func outdateLogins() {
         let revision = revision
         record?.outdateLogins(before: revision)
     }
 
-    /// Takes the users and roles of a mirror's first site. The logins that hold there go on.
+    /// Copies the users and roles of a mirror's first site. Logins that are valid there stay valid.
     mutating func follow(_ first: AuthStore) {
         let own = self
         self = first
@@ -41,7 +42,8 @@ extension AuthStore {
         for user in own.users where hasEnded(Principal(user.name, at: own.revision)) { tokens.removeAll(of: user.name) }
     }
 
-    /// This store with only the certificates revoked that a later one of its history has revoked; nil if there are no further ones.
+    /// This store plus the certificate revocations of a later store of the same history; nil if that has no further
+    /// ones.
     public func withRevocations(of later: AuthStore) -> AuthStore? {
         var changed = self
         changed.addRevocations(of: later)
@@ -101,7 +103,7 @@ extension AuthStore {
         return changed
     }
 
-    /// It differs between the lives of a name.
+    /// The time after which the user's certificates must begin. It changes when a name is deleted and added again.
     func certificatesAfter(of user: UserName) -> UInt64 { record?[user].certificatesAfter ?? 0 }
 
     private func limitedRecord(by later: AccessRecord, for kept: [AuthUser]) -> AccessRecord {
@@ -114,13 +116,13 @@ extension AuthStore {
             guard life.certificatesAfter > own.certificatesAfter else { continue }
             limited[user.name] = .init(certificatesAfter: life.certificatesAfter, acceptedKeys: life.acceptedKeys)
         }
-        // The later life of such a name is not restored, but the end of the earlier one is.
+        // A user that was deleted and added again after the backup is not restored, but its deletion is recorded.
         let names = Set(kept.map(\.name))
         for (user, life) in later.lives.sorted(by: { $0.key < $1.key })
         where life.certificatesAfter > 0 && !names.contains(user) {
             limited.endLife(of: user, atUnixSeconds: life.certificatesAfter)
         }
-        // Another history may not know these.
+        // A store of another history may lack these deletions.
         for (user, time) in record?.deletions.sorted(by: { $0.key < $1.key }) ?? []
         where !names.contains(user) && time > limited.deletions[user] ?? 0 {
             limited.endLife(of: user, atUnixSeconds: time)

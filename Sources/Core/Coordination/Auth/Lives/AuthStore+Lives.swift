@@ -4,7 +4,7 @@
 
 internal import Bytes
 
-/// Whether a login still holds, by the ``AccessRecord``.
+/// Checks with the ``AccessRecord`` whether a login is still valid.
 extension AuthStore {
     /// Whether the user of this login was deleted, or its certificate revoked. The name may have a new user.
     public func hasLifeEnded(_ principal: Principal) -> Bool {
@@ -16,7 +16,7 @@ extension AuthStore {
         return principal.revision < record[principal.user].since || isRevoked(principal.certificateKey)
     }
 
-    /// The same, or the login was with a password that has been replaced.
+    /// Whether ``hasLifeEnded(_:)``, or the login used a password that has been replaced since.
     public func hasEnded(_ principal: Principal) -> Bool {
         if hasLifeEnded(principal) { return true }
         guard principal.certificateKey == 0, let record else { return false }
@@ -52,7 +52,7 @@ extension AuthStore {
         return certificate.validity.begins <= life.certificatesAfter && !life.acceptedKeys.contains(certificate.key)
     }
 
-    /// Whether it is of a user, and begins later than all others that are known of that user.
+    /// Whether the certificate names an existing user, and begins later than all other known certificates of that user.
     public func isNewest(_ certificate: UserCertificate) -> Bool {
         let (own, newest) = (certificate.validity, record?.lives[certificate.user]?.newest)
         return (own.begins, own.ends) > (newest?.begins ?? 0, newest?.ends ?? 0) && self[certificate.user] != nil
@@ -65,7 +65,7 @@ extension AuthStore {
 
     // MARK: Changes
 
-    /// Follows a command that has raised the revision.
+    /// Updates the ``AccessRecord`` after a command that has raised the revision.
     mutating func noteLives(after command: AuthCommand, from earlier: AuthRevision, unixSeconds: UInt64) {
         let revision = revision
         if record == nil { record = AccessRecord(validSince: earlier) }

@@ -25,7 +25,7 @@ public struct UserCertificate: Hashable, Sendable {
     }
 }
 
-/// In seconds since 1970.
+/// The validity period of a certificate, in seconds since 1970.
 public struct CertificateValidity: Hashable, Sendable {
     /// After the year 9999, with which the dates of certificates end.
     fileprivate static let secondsMax: UInt64 = 1 << 40

@@ -8,7 +8,8 @@ public struct AuthRole: Hashable, Sendable {
     /// The keys that all permissions together cover.
     private(set) var readable = KeyCoverage()
     private(set) var writable = KeyCoverage()
-    /// The same for registries' keys. Only permissions that begin among these keys count, however far others extend.
+    /// The covered keys of the registries. Only permissions that begin among these keys count, however far others
+    /// extend.
     private(set) var readableOfRegistries = KeyCoverage()
     private(set) var writableOfRegistries = KeyCoverage()
 

@@ -4,7 +4,7 @@ public struct AuthUser: Hashable, Sendable {
     public enum Credential: Hashable, Sendable {
         /// With a password, of which this is the hash.
         case password(hash: [UInt8])
-        /// Without a password. Such a user cannot get a token.
+        /// Without a password. Such a user cannot get an auth token.
         case noPassword
 
         /// No password matches it, but one can be set.

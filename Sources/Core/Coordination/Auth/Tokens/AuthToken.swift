@@ -1,4 +1,4 @@
-/// What the state stores about a token in addition to its digest.
+/// What the state stores about an auth token in addition to its digest.
 public struct AuthToken: Hashable, Sendable {
     public let user: UserName
     /// The index of the entry that created the token, which is part of the token's text.

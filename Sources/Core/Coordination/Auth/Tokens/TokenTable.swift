@@ -1,6 +1,6 @@
 internal import Bytes
 
-/// The tokens that were issued, by the digests of their texts. Only their holders know the texts.
+/// The auth tokens that were issued, by the digests of their texts. Only their holders know the texts.
 struct TokenTable: Hashable, Sendable {
     private var tokens: [SHA256Digest: AuthToken] = [:]
     private var digests: [UserName: [SHA256Digest]] = [:]
@@ -55,7 +55,7 @@ struct TokenTable: Hashable, Sendable {
         }
     }
 
-    /// Adds a token from a snapshot.
+    /// Adds an auth token from a snapshot.
     mutating func restore(_ token: AuthToken, _ digest: SHA256Digest) {
         tokens[digest] = token
         digests[token.user, default: []].append(digest)

@@ -22,7 +22,7 @@ extension PartitionCommand {
             if case .configure(let settings) = action { return PartitionGroup(keys, settings) }
             guard let consumes else { return nil }
             var new = PartitionGroup(keys, PartitionSettings(partitions: consumes.partitions))
-            // A restore may have lost the group, while its members still work.
+            // A restore may have lost the group, while its workers still work.
             (new.featureLevel, new.isRecovering) = (registry.featureLevel, registry[Recovery.key] != nil)
             return new
         }
@@ -58,7 +58,8 @@ extension PartitionCommand {
         }
     }
 
-    /// For the commands that all members of a large group send at the same time. Nil for the others.
+    /// Decides joins, leaves and releases, which all workers of a large group may send at once, without reading the
+    /// whole group. Nil for other commands.
     private func decideWithoutPlacement(_ keys: PartitionKeys, _ registry: RegistryView) -> RegistryDecision? {
         switch action {
         case .join(let member, let lease), .succeed(let member, let lease):
@@ -191,7 +192,8 @@ extension PartitionCommand {
 }
 
 extension PartitionGroup {
-    /// These moves have begun without approval, so they end without it.
+    /// Cancels the moves away from these workers that have not been recalled yet. A drain starts without approval, so
+    /// it also ends without it.
     fileprivate mutating func cancelDrains(of names: Set<[UInt8]>) {
         let numbers = Set(members.filter { names.contains($0.name) }.map(\.number))
         for index in partitions.indices where numbers.contains(partitions[index].owner) && !partitions[index].isRecalled
@@ -220,7 +222,8 @@ extension PartitionGroup {
         }
     }
 
-    /// Moves partitions back to their earlier owners, if these are still members. Returns false if only those that have left had others.
+    /// Moves partitions back to their earlier owners, if these are still in the group. Returns false if nothing can
+    /// move because those owners have left.
     fileprivate mutating func goBack(to before: PartitionRollback) -> Bool {
         let wasMoving = partitions.contains { $0.next != .zero }
         stay()

@@ -4,7 +4,7 @@
 
 internal import MVCC
 
-/// Members join and leave.
+/// Workers join and leave.
 extension PartitionCommand {
     func join(
         _ member: PartitionMember, _ lease: LeaseID, mayWait: Bool, _ state: inout PartitionGroup,
@@ -81,7 +81,8 @@ extension PartitionCommand {
                 "the group has only consumers of topic \(consumers.topic.text): use another name, or upgrade a consumer of an earlier release"
             )
         }
-        // A position belongs to a whole partition, so this keeps the group from splitting any.
+        // A consumer's position belongs to a whole partition. Clearing this flag keeps the group from splitting
+        // partitions.
         member.knowsRanges = false
         let consumers = try consumes.admit(to: group, state, in: registry)
         guard state.settings.consumers == nil else { return [] }
@@ -129,7 +130,8 @@ extension PartitionCommand {
 }
 
 extension PartitionMember {
-    /// A member never becomes away: it would keep its partitions from the successors that already wait.
+    /// Whether this join may update the worker `old`. An active worker never becomes away: it would keep its partitions
+    /// from the successors that already wait.
     fileprivate func mayContinue(_ old: PartitionMember) -> Bool {
         #if Mutations
             if hasMutation(.memberBecomesAway) { return true }
@@ -143,13 +145,14 @@ extension PartitionMember {
 
     private var isNamedAsConsumer: Bool { Self.isOfConsumer(name[...]) }
 
-    /// Consumers of 0.2.0 have no metadata.
+    /// Whether it is known what the worker uses the group for. Consumers of 0.2.0 have no metadata.
     var hasKnownUse: Bool { !isNamedAsConsumer || !metadata.isEmpty }
 
     /// Whether its metadata names a topic, and how the messages are divided.
     var statesUse: Bool { isNamedAsConsumer && ConsumerGroup.isStatement(metadata) }
 
-    /// Each of the two would get partitions whose work it does not do.
+    /// Whether the two workers use the group for different work. Each would then get partitions that it does not
+    /// process.
     fileprivate func hasOtherUse(than other: PartitionMember) -> Bool {
         (statesUse || other.statesUse) && metadata != other.metadata && hasKnownUse && other.hasKnownUse
     }

@@ -4,7 +4,7 @@
 
 internal import MVCC
 
-/// Members release partitions.
+/// Workers release partitions.
 extension PartitionCommand {
     /// Gives released partitions to their next owners without reading the whole group: a plan causes up to thousands of releases.
     /// Returns nil if more may follow from the release.
@@ -53,9 +53,9 @@ extension PartitionCommand {
 
 /// What happens to a partition that its owner releases although it is not moving.
 struct ReleaseRule {
-    /// It stays meant for the member. Otherwise its load would go to an arbitrary one.
+    /// The partition stays assigned to the worker. Otherwise its load would go to an arbitrary worker.
     fileprivate let followsLoad: Bool
-    /// It returns in a new epoch: its move was cancelled after the worker had begun to stop.
+    /// The partition returns to the worker in a new epoch: its move was cancelled after the worker had begun to stop.
     fileprivate let returns: Bool
 
     init(for member: PartitionMember, _ settings: PartitionSettings, _ registry: RegistryView) {

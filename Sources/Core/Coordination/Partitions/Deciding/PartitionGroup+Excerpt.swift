@@ -1,17 +1,18 @@
 internal import MVCC
 
-/// A join or a leave of a large group reads only the members that it concerns, and neither settings nor partitions.
+/// A join or a leave of a large group reads only the workers that it concerns, and neither settings nor partitions.
 extension PartitionGroup {
     /// What is known about the rest of the group, and what is to be done to it.
     struct Excerpt: Sendable {
         var otherMembers = 0
         var otherSuccessors = 0
-        /// It is looked up only if a member that was read does not know ranges.
+        /// Whether any partition is split. It is looked up only if a worker that was read does not support ranges.
         var hasRanges = false
         var successions: [PendingPlacement.Succession] = []
     }
 
-    /// With those that have the name of the one that joins, and those that tell how the group is used.
+    /// Reads the workers that have the joining worker's name, and those whose metadata shows what the group is used
+    /// for.
     init(_ keys: PartitionKeys, joinedBy joining: PartitionMember, in store: StoreView) {
         self.init(keys, PartitionSettings(partitions: 0))
         var (numbers, hasUse, hasTopic) = ([Revision](), false, false)
@@ -34,7 +35,7 @@ extension PartitionGroup {
             hasRanges: !joining.knowsRanges && Self.hasRanges(keys, in: store))
     }
 
-    /// With the members that leave, and their successors.
+    /// Reads the workers that leave, and their successors.
     init(_ keys: PartitionKeys, leftBy numbers: Set<Revision>, in store: StoreView) {
         self.init(keys, PartitionSettings(partitions: 0))
         for number in numbers.sorted() {
@@ -46,7 +47,8 @@ extension PartitionGroup {
         excerpt = Excerpt(hasRanges: successors.contains { !$0.member.knowsRanges } && Self.hasRanges(keys, in: store))
     }
 
-    /// Returns the number of successors of any name. The key of one that has become a member stays until its lease ends.
+    /// Returns the number of successors of all names. The key of a successor that has become an active worker stays
+    /// until its lease ends.
     private mutating func readSuccessors(
         named names: Set<ArraySlice<UInt8>>, besides seats: PartitionSeats, in store: StoreView
     ) -> Int {

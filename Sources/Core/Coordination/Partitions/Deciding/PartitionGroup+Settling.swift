@@ -10,12 +10,13 @@ extension PartitionGroup {
     mutating func place(in registry: RegistryView, isApproved: Bool = false) -> [PutOperation] {
         if let excerpt { return PendingPlacement.adding(excerpt.successions, to: keys, in: registry.store) }
         settle(at: registry.revision, isApproved: isApproved)
-        // Rendezvous hashing tries each member for each partition.
+        // Rendezvous hashing tries each worker for each partition.
         registry.store.countSteps(partitions.count * (5 + (settings.assignor == .rendezvous ? members.count / 64 : 0)))
         return changes
     }
 
-    /// Gives partitions without an owner to the members that should have them, and starts the moves that are allowed, all at `revision`.
+    /// Gives partitions without an owner to the workers that should have them, and starts the moves that are allowed,
+    /// all at `revision`.
     ///
     /// - Parameter isApproved: whether an operator has approved all moves.
     mutating func settle(at revision: Revision, isApproved: Bool = false) {
@@ -31,13 +32,13 @@ extension PartitionGroup {
         standBy(isApproved: isApproved)
     }
 
-    /// Those that are cordoned or drained.
+    /// The workers that are cordoned or drained.
     var closedMembers: Set<Revision> {
         let names = Set(settings.cordoned + settings.draining)
         return Set(members.filter { names.contains($0.name) }.map(\.number))
     }
 
-    /// Members that are cordoned or drained get no partitions, including those that were already moving to them.
+    /// Workers that are cordoned or drained get no partitions, including those that were already moving to them.
     private mutating func forgetTheClosed() {
         let closed = closedMembers
         guard !closed.isEmpty else { return }
@@ -55,7 +56,8 @@ extension PartitionGroup {
         cancelBrokenChanges(of: partitions.indices.filter { partitions[$0].reshaping != nil })
     }
 
-    /// Members that are away split and merge nothing. A partition whose owner has gone does not wait for one of them.
+    /// Cancels the splits and merges of workers that are away. Also cancels the move of a partition without an owner to
+    /// such a worker.
     private mutating func cancelChanges(of away: Set<Revision>) {
         for (index, partition) in partitions.enumerated() {
             let isWaiting =
@@ -64,7 +66,7 @@ extension PartitionGroup {
         }
     }
 
-    /// No process would respond to a recall from a member that is away.
+    /// No process would respond to a recall from a worker that is away.
     private mutating func takeBack(from away: Set<Revision>, at revision: Revision) {
         #if Mutations
             if hasMutation(.waitsForAwayMember) { return }
@@ -84,14 +86,15 @@ extension PartitionGroup {
             }
         #endif
         for index in partitions.indices where partitions[index].owner == .zero && partitions[index].next != .zero {
-            // It waits for its neighbour.
+            // A partition that is being merged waits for its neighbour.
             if partitions[index].reshaping == nil { partitions[index].grant(at: revision) }
         }
     }
 
-    /// Asks owners to release the partitions that should move, a limited number at a time. A move to a member that is away waits for its return.
+    /// Asks owners to release the partitions that should move, a limited number at a time. A move to a worker that is
+    /// away waits for its return.
     private mutating func recall(notFor away: Set<Revision>) {
-        // The member that should have got the partition has left, so the partition stays.
+        // The worker that should have got the partition has left, so the partition stays.
         for index in partitions.indices where partitions[index].next == .zero { partitions[index].isRecalled = false }
         guard !settings.isPaused else { return }
         var room = settings.movesMax == 0 ? Int.max : settings.movesMax

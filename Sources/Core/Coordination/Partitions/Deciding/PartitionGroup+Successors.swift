@@ -9,13 +9,13 @@ internal import MVCC
 ///     after a crash      the new process waits as a successor ─► the old lease ends ─► it has the partitions
 ///     in a deployment    the old process adds a successor that is away, and leaves ─► the new process joins, and replaces that one
 extension PartitionGroup {
-    /// A member that waits until the one with its name has left.
+    /// A worker that waits until the one with its name has left.
     public struct Successor: Hashable, Sendable {
         public var member: PartitionMember
         var lease: LeaseID
     }
 
-    /// Removes members. Returns the keys of the successors that take their places.
+    /// Removes workers. Returns the keys of the successors that take their places.
     mutating func remove(_ numbers: Set<Revision>, at revision: Revision) -> [PutOperation] {
         var puts: [PutOperation] = []
         let byName = Dictionary(grouping: successors, by: \.member.name)
@@ -34,7 +34,7 @@ extension PartitionGroup {
         return puts
     }
 
-    /// The new member gets the name and the partitions of the old one.
+    /// The new worker gets the name and the partitions of the old one.
     mutating func replace(_ old: Revision, by new: PartitionMember, at revision: Revision) {
         members.removeAll { $0.number == old }
         members.insert(new, at: members.firstIndex { $0.number > new.number } ?? members.count)
@@ -46,7 +46,7 @@ extension PartitionGroup {
         pass(to: [old: new.number], at: revision)
     }
 
-    /// Gives the heir of each member its partitions in new epochs, except those that it was asked to release.
+    /// Gives the heir of each worker its partitions in new epochs, except those that it was asked to release.
     mutating func pass(to heirs: [Revision: Revision], at revision: Revision) {
         guard !heirs.isEmpty else { return }
         for index in partitions.indices {

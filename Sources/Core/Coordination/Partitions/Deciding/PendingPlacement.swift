@@ -5,11 +5,12 @@
 internal import Bytes
 internal import MVCC
 
-/// The record of a large group whose members have changed, or have released partitions. One entry of a ``Sweep`` places it for all of that.
+/// The record of a large group whose workers have changed, or have released partitions. One entry of a ``Sweep`` places
+/// it for all of that.
 ///
 /// The table is valid meanwhile, because an owner that has left owns nothing.
 struct PendingPlacement: Hashable, Sendable {
-    /// A member that has taken the place of another, and is to get its partitions.
+    /// A worker that has taken the place of another, and is to get its partitions.
     struct Succession: Hashable, Sendable {
         var old: Revision
         var new: Revision
@@ -20,7 +21,7 @@ struct PendingPlacement: Hashable, Sendable {
 
     init() {}
 
-    /// Nil if the group is placed.
+    /// Nil if no placement of the group is pending.
     init?(of keys: PartitionKeys, in store: StoreView) {
         guard let value = store.get(keys.placement.key)?.value else { return nil }
         value.withUnsafeBytes { bytes in
@@ -31,7 +32,7 @@ struct PendingPlacement: Hashable, Sendable {
         }
     }
 
-    /// The last successor of each member that has one.
+    /// The last successor of each worker that has one.
     var heirs: [Revision: Revision] {
         var heirs: [Revision: Revision] = [:]
         #if Mutations
@@ -56,7 +57,7 @@ struct PendingPlacement: Hashable, Sendable {
 }
 
 extension RegistryView {
-    /// Whether a join, a leave or a release leaves the placement of the group to a sweep.
+    /// Whether a join, a leave or a release defers the placement of the group to a sweep.
     func placesLater(_ keys: PartitionKeys) -> Bool {
         guard allows(.sweeps) else { return false }
         return store.count(.prefix(keys.table)) * PartitionBlock.partitionsMax > RegistryBounds.partitionsAtOnce

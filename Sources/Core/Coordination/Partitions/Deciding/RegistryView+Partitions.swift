@@ -1,7 +1,7 @@
 internal import MVCC
 
 extension RegistryView {
-    /// The number of group members that depend on the lease.
+    /// The number of group workers that depend on the lease.
     func memberships(of lease: LeaseID) -> Int {
         let members = leases.attached.keys(of: lease, in: .prefix(PartitionKeys.all)).compactMap { key in
             (PartitionKeys.member(in: key) ?? PartitionKeys.successor(in: key))?.number
@@ -9,7 +9,8 @@ extension RegistryView {
         return Set(members).count
     }
 
-    /// Places the partitions of members whose leases have ended. `keys` are all keys that are deleted with these leases.
+    /// Places the partitions of workers whose leases have ended. `keys` are all keys that are deleted with these
+    /// leases.
     func partitionsLeft(by keys: [[UInt8]]) -> [PutOperation] {
         var gone: [[UInt8]: Set<Revision>] = [:]
         for case let (group, number)? in keys.map(PartitionKeys.member) { gone[group, default: []].insert(number) }

@@ -1,6 +1,7 @@
 public import MVCC
 
-/// The loads that the members of a group have reported. Each member of the cluster keeps its own; they are not part of the replicated state.
+/// The loads that the workers of a group have reported. Each member of the cluster keeps its own copy; loads are not
+/// part of the replicated state.
 public struct GroupLoads: Sendable {
     /// The load of one partition, in any unit.
     public struct Report: Sendable {
@@ -36,7 +37,7 @@ public struct GroupLoads: Sendable {
     private var settings: (revision: Revision, value: PartitionSettings)?
     /// Reports count for this many rounds.
     private static let roundsValid = 3
-    /// A load that changes by more than this fraction has changed for good.
+    /// A load that changes by more than this fraction counts as a real change, not as noise.
     private static let jump = 0.2
     /// The weight of a new report. It is higher for a new owner, whose reports may still be rising.
     private static let smoothing = 0.2
@@ -69,7 +70,7 @@ public struct GroupLoads: Sendable {
         return true
     }
 
-    /// Takes the reports about partitions that the member owns in these epochs, and ignores the others.
+    /// Takes the reports about partitions that the worker owns in these epochs, and ignores the others.
     ///
     /// - Parameter second: a number that rises once a second.
     public mutating func take(
@@ -120,7 +121,7 @@ public struct GroupLoads: Sendable {
 }
 
 extension GroupLoads {
-    /// The known loads of a group's partitions, and its keys that have more load than a member should.
+    /// The known loads of a group's partitions, and its keys that have more load than a worker should.
     public func summary(of group: PartitionGroup) -> LoadSummary {
         var summary = LoadSummary()
         let known = group.partitions.indices.compactMap { number in entry(of: number, in: group).map { (number, $0) } }
@@ -136,7 +137,7 @@ extension GroupLoads {
 
 public struct LoadSummary: Sendable {
     public var loads: [(partition: Int, load: Double)] = []
-    /// The mean load of a member.
+    /// The mean load of a worker.
     public var mean = 0.0
     public var hotKeys: [(partition: Int, key: [UInt8], load: Double)] = []
 

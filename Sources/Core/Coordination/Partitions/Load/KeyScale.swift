@@ -1,7 +1,8 @@
-/// Measures distances between the keys of a group with boundaries, to estimate where the keys lie that no member has reported.
+/// Measures distances between the keys of a group with boundaries, to estimate where the keys lie that no worker has
+/// reported.
 ///
-/// A key is read as a number. The digits of each place are the kinds of characters that the known keys have there,
-/// so half way from `order/1900` to `order/2100` is `order/2000`.
+/// A key is read as a number. The digits of each place are the kinds of characters that the known keys have there, so
+/// half way from `order/1900` to `order/2100` is `order/2000`.
 struct KeyScale {
     /// A range of keys as an interval from 0 to 1.
     struct Span {
@@ -38,7 +39,7 @@ struct KeyScale {
 
     /// Up to this number a `Double` counts exactly.
     private static let numberMax = 0x1p52
-    /// If no key is reported, keys are taken to be so much longer than the boundaries.
+    /// If no key is reported, keys are assumed to be this many bytes longer than the boundaries.
     private static let unknownPlaces = 4
     /// Keys that lie within this part of a range say nothing about where the others end.
     private static let narrow = 1.0 / 64

@@ -1,8 +1,10 @@
 public import MVCC
 
-/// Makes the plans for one group, one in each round. Only the leader runs it, so its floating-point results need not be the same everywhere.
+/// Makes the plans for one group, one in each round. Only the leader runs it, so its floating-point results need not be
+/// the same everywhere.
 ///
-/// A member sheds load from ``trigger`` times its share on, until it is down to ``target``. The gap keeps noise from moving anything.
+/// A worker sheds load from ``trigger`` times its share on, until it is down to ``target``. The gap keeps noise from
+/// moving anything.
 public struct LoadBalancer: Sendable {
     static let trigger = 1.08
     static let target = 1.03
@@ -13,11 +15,12 @@ public struct LoadBalancer: Sendable {
     /// A plan that waits for approval stays for this many rounds, so that an operator can read it.
     private static let roundsOfProposal = 10
 
-    /// A member says that it knows ranges only after it has seen the settings. Until then a large partition would move whole.
+    /// A worker declares its support for ranges only after it has seen the settings, so wait this many rounds.
+    /// Otherwise a large partition would move whole.
     private static let roundsToDeclare = 2
 
     private var roundsWithoutSplits = 0
-    /// Members that had to stop shedding because too many keys moved.
+    /// Workers that had to stop shedding because too many keys moved.
     private var shedding: Set<Revision> = []
     /// Follows only large changes of the mean load.
     private var meanLevel = 0.0
@@ -39,7 +42,8 @@ public struct LoadBalancer: Sendable {
         defer { revisions = [revisions[1], revision] }
         roundsWithoutSplits = group.settings.splits && !group.maySplit ? roundsWithoutSplits + 1 : 0
         guard !(1...Self.roundsToDeclare).contains(roundsWithoutSplits) else { return nil }
-        // Moves that wait for approval will change the loads. A member that is about to get partitions would look empty.
+        // Moves that wait for approval will change the loads. A worker that is about to get partitions would look
+        // empty.
         guard group.settings.assignor == .load, !group.settings.isPaused,
             group.settings.approval == .none || group.moves().isEmpty,
             var draft = LoadDraft(

@@ -4,16 +4,18 @@
 
 internal import MVCC
 
-/// A greedy search for few moves that bring each member down to ``LoadBalancer/target``. While a member is above it, the hottest one:
+/// A greedy search for few moves that bring each worker down to ``LoadBalancer/target``. While a worker is above it,
+/// the hottest one:
 ///
 /// 1. Takes its piece with the most load for each moved key.
-/// 2. Moves that piece to the member with the most room, if it fits there and into the budget of moved keys.
-/// 3. Otherwise splits it: into halves by load, which are candidates at once; or, if the distribution of its load is unknown,
-///    into even parts, which stay until they have been measured.
-/// 4. If no piece can be moved or split, moves one that is too large, and lets the receiver pass on smaller ones by the same steps.
+/// 2. Moves that piece to the worker with the most room, if it fits there and into the budget of moved keys.
+/// 3. Otherwise splits it: into halves by load, which are candidates at once; or, if the distribution of its load is
+///    unknown, into even parts, which stay until they have been measured.
+/// 4. If no piece can be moved or split, moves one that is too large, and lets the receiver pass on smaller ones by the
+///    same steps.
 /// 5. If that does not help either, stays as it is. If only the budget was lacking, it goes on in the next round.
 extension LoadDraft {
-    /// Above this part of the mean load of a member, a partition or a key is hot.
+    /// Above this part of the mean load of a worker, a partition or a key is hot.
     static let hot = 0.25
     /// The splits of one plan, and its merges. Each of their releases reads the whole group.
     static let reshapedMax = 64
@@ -21,7 +23,7 @@ extension LoadDraft {
     private static let depthMax = 8
     /// A piece that can move whole is preferred by this factor: a split restarts the work on the keys that stay, too.
     private static let wholeBonus = 1.5
-    /// Load beyond this multiple of a member's excess does not make a move more useful.
+    /// Load beyond this multiple of a worker's excess does not make a move more useful.
     private static let usefulExcess = 3.0
     /// For each split in this round a piece is preferred by this fraction, so that one partition is split further before another is begun.
     private static let depthBonus = 0.01
@@ -31,16 +33,17 @@ extension LoadDraft {
     private static let blindPartsMax = 24
     /// Hashes with this multiple of the mean load for their number have hot keys that were not reported.
     private static let unevenDensity = 4.0
-    /// Members that are tried for a piece that is too large: those with the most room, and as many with the smallest pieces.
+    /// Workers that are tried for a piece that is too large: those with the most room, and as many with the smallest
+    /// pieces.
     private static let receiversTried = 2
     /// No piece is split to fit into a smaller budget.
     private static let budgetMin = LoadBalancer.movedShareMax / 8
     /// More than all keys.
     private static let unlimitedBudget = 2.0
-    /// By how much a move that needs further ones must lower the higher of two members' ratios.
+    /// By how much a move that needs further ones must lower the higher of two workers' ratios.
     private static let gainMin = 0.1
 
-    /// Returns the members that have to go on in the next round.
+    /// Returns the workers that have to go on in the next round.
     mutating func balance(continuing shedding: Set<Revision>) -> Set<Revision> {
         #if Mutations
             if unit > 0, hasMutation(.balancesNoise) {
@@ -50,12 +53,13 @@ extension LoadDraft {
         #endif
         var unfinished = shed(
             workers.indices.filter { ratio(of: $0) > LoadBalancer.trigger || shedding.contains(workers[$0].number) })
-        // Otherwise noise would take those that are close to the trigger over it later.
+        // Once anything moves, bring all workers down to the target. Otherwise noise would later push those near the
+        // trigger over it.
         if budget < LoadBalancer.movedShareMax || !unfinished.isEmpty { unfinished = shed(Array(workers.indices)) }
         return Set(unfinished.map { workers[$0].number })
     }
 
-    /// Returns those that lacked budget.
+    /// Returns the workers for which the budget was not enough.
     private mutating func shed(_ candidates: [Int]) -> [Int] {
         var (donors, unfinished) = (candidates.filter { room(of: $0) < 0 }, [Int]())
         while let place = donors.indices.max(by: { ratio(of: donors[$0]) < ratio(of: donors[$1]) }) {
@@ -68,7 +72,7 @@ extension LoadDraft {
         return unfinished
     }
 
-    /// Moves or splits one piece of a member. Returns false if none can be.
+    /// Moves or splits one piece of a worker. Returns false if none can be.
     private mutating func relieve(_ donor: Int, by excess: Double, _ log: inout [(piece: Int, from: Int)]) -> Bool {
         var (receiver, room) = (donor, 0.0)
         for worker in workers.indices where worker != donor && self.room(of: worker) > room {
@@ -80,7 +84,7 @@ extension LoadDraft {
             let whole = Self.wholeBonus * min(load, Self.usefulExcess * excess) / share
             let part = load / share * (1 + Self.depthBonus * Double(pieces[place].depth))
             guard max(whole, part) > best?.score ?? 0 else { continue }
-            // A member without partitions would get others at once.
+            // Keep the donor's last piece: a worker without partitions would get others at once.
             let fits = load <= room && workers[donor].pieces.count > 1 && isAffordable(place)
             guard fits || isWorthSplitting(place, room: room) && maySplit(place),
                 (fits ? whole : part) > best?.score ?? 0
@@ -121,7 +125,8 @@ extension LoadDraft {
             && pieces[place].isDivisible(scale)
     }
 
-    /// A piece that only has to wait for the next budget is not cut into crumbs, nor into parts that would have to wait as well.
+    /// A piece that only has to wait for the next round's budget is not split into tiny parts, nor into parts that
+    /// would have to wait as well.
     private func isWorthSplitting(_ place: Int, room: Double) -> Bool {
         let piece = pieces[place]
         guard piece.share > budget else { return true }
@@ -164,9 +169,9 @@ extension LoadDraft {
         budget -= pieces[place].share
     }
 
-    // MARK: Pieces for which no member has room
+    // MARK: Pieces for which no worker has room
 
-    /// Moves a large piece to a member that then gives away smaller ones.
+    /// Moves a large piece to a worker that then gives away smaller ones.
     private mutating func makeRoom(for donor: Int) -> Bool {
         let excess = -room(of: donor)
         let large = workers[donor].pieces.filter { pieces[$0].isMovable && pieces[$0].load > 0 }
@@ -204,7 +209,7 @@ extension LoadDraft {
                 kept += 1
             }
             isOutOfBudget = kept < log.count
-            // The receiver would have too much until the next round, so that is worth a fresh budget.
+            // The receiver would be overloaded until the next round, so wait for a full budget.
             if isOutOfBudget, available < LoadBalancer.movedShareMax / 2 { (kept, cost) = (0, 0) }
             if cost > available, available < LoadBalancer.movedShareMax || maySplit(place) { (kept, cost) = (0, 0) }
         }

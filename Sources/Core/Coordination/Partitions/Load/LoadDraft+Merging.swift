@@ -9,7 +9,7 @@ extension LoadDraft {
     {
         guard group.settings.splits else { return [] }
         var idle: [Int: (piece: Int, level: Double)] = [:]
-        // A member that is still giving load away needs its small pieces.
+        // A worker that is still giving load away needs its small pieces.
         let isShedding = workers.map { shedding.contains($0.number) }
         for place in pieces.indices
         where pieces[place].depth == 0 && pieces[place].isMovable && !isShedding[pieces[place].worker] {

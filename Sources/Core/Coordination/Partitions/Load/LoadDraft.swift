@@ -1,6 +1,6 @@
 internal import MVCC
 
-/// The loads of a group's members while the plan of one round is made.
+/// The loads of a group's workers while the plan of one round is made.
 struct LoadDraft {
     struct Worker {
         let number: Revision
@@ -8,7 +8,7 @@ struct LoadDraft {
         var load = 0.0
         /// The sum of the levels of its partitions.
         var level = 0.0
-        /// Places in ``LoadDraft/pieces``.
+        /// Indexes into ``LoadDraft/pieces``.
         var pieces: [Int] = []
         /// Its load before the plan, compared with its share.
         var firstRatio = 0.0
@@ -16,9 +16,9 @@ struct LoadDraft {
 
     let group: PartitionGroup
     let loads: GroupLoads
-    /// The members that take part: they get partitions, and their load is known.
+    /// The workers that take part: they get partitions, and their load is known.
     var workers: [Worker] = []
-    /// Those that were split stay here, and no worker has them.
+    /// All pieces. One that was split stays in the array, but belongs to no worker.
     var pieces: [LoadPiece] = []
     /// The load for a weight of 1.
     var unit = 0.0
@@ -33,7 +33,7 @@ struct LoadDraft {
     private(set) var mean = 0.0
     /// Nil in a group without boundaries.
     let scale: KeyScale?
-    /// The last key in the present reports of such a group.
+    /// The last key in the current reports of a group with boundaries.
     let lastKey: [UInt8]?
 
     /// Nil if too little is known.
@@ -122,10 +122,10 @@ struct LoadDraft {
         pieces.append(piece)
     }
 
-    /// The load of a member, compared with its share.
+    /// The load of a worker, compared with its share.
     func ratio(of worker: Int) -> Double { unit > 0 ? workers[worker].load / (unit * workers[worker].weight) : 0 }
 
-    /// The load that a member can still take.
+    /// The load that a worker can still take.
     func room(of worker: Int) -> Double { LoadBalancer.target * unit * workers[worker].weight - workers[worker].load }
 
     /// The moves and splits so far. Neighbouring parts with one owner stay together.

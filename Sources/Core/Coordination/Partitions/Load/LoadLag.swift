@@ -4,11 +4,12 @@
 
 internal import MVCC
 
-/// Corrects the reports of partitions that have just been moved, split or merged, if the members report averages.
+/// Corrects the reports of partitions that have just been moved, split or merged, if the workers report averages.
 ///
-/// An average begins anew with each owner, or still contains keys that the partition has lost. Taken as it is, it would get parts merged
-/// that have just been split, and others split again. So until the reports have settled, a partition has the load that the plans expect of it.
-/// That delays the reaction to a real change, and is done only in a group whose reports have been seen to lag.
+/// An average begins anew with each owner, or still contains keys that the partition has lost. Taken as it is, it would
+/// get parts merged that have just been split, and others split again. So until the reports have settled, a partition
+/// has the load that the plans expect of it. That delays the reaction to a real change, and is done only in a group
+/// whose reports have been seen to lag.
 struct LoadLag: Sendable {
     private struct Sighting {
         var epoch: Revision
@@ -34,9 +35,10 @@ struct LoadLag: Sendable {
         }
     }
 
-    /// Reports may be averages over so many rounds.
+    /// The number of rounds over which reports may be averaged.
     static let rounds = 2
-    /// New partitions whose reports are off by more than this fraction show a lag, and by less than the other that there is none.
+    /// If the reports of new partitions are off by more than `lagging`, the reports lag. If they are off by less than
+    /// `prompt`, they do not.
     private static let lagging = 0.2
     private static let prompt = 0.08
 
@@ -45,7 +47,7 @@ struct LoadLag: Sendable {
     private var expectations: [Int: [Expectation]] = [:]
     private var isLagging = false
 
-    /// Call it once in a round.
+    /// The loads, with expected values in place of reports that have not settled. Call this once per round.
     mutating func corrected(_ loads: GroupLoads, of group: PartitionGroup) -> GroupLoads {
         let isFirstRound = sightings.isEmpty
         var (young, first, later) = ([(number: Int, expected: Expectation)](), [Int: (Double, Double)](), Difference())

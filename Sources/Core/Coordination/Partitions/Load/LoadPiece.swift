@@ -14,7 +14,7 @@ struct LoadPiece {
     var load: Double
     /// The reported keys with their loads, in the order of their positions.
     var keys: [KeyLoad] = []
-    /// The member that has it, or gets it by the plan.
+    /// The worker that has it, or gets it by the plan.
     var worker: Int
     var isMovable = true
     /// Whether its load is a guess, which the next reports have to replace.
@@ -79,7 +79,7 @@ struct LoadPiece {
         return span.fraction(of: last.position) - span.fraction(of: first.position)
     }
 
-    /// Those that divide the range, in order.
+    /// The cuts that lie strictly inside the range, in order.
     private func inner(_ cuts: [[UInt8]], _ scale: KeyScale?) -> [[UInt8]] {
         let range = scale?.bounded(range) ?? range
         return Set(cuts).filter { range.start.lexicographicallyPrecedes($0) && range.contains($0) }
@@ -169,7 +169,7 @@ struct LoadPiece {
             part.range.end == part.range.start + [0] ? 0 : max(width - pitch * Double(part.keys.count), Self.pointWidth)
         }
         let (total, rest) = (weights.reduce(0, +), rest)
-        // No other key is hotter than a reported one, so there are at least so many.
+        // No other key is hotter than a reported one, which gives a lower bound for the number of keys.
         let count = Double(keys.count) + (keys.map(\.load).min().map { $0 > 0 ? rest / $0 : 0 } ?? 0)
         for place in parts.indices {
             if total > 0 { parts[place].load += rest * weights[place] / total }

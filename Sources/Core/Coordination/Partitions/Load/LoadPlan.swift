@@ -7,7 +7,7 @@ public import MVCC
 public struct LoadPlan: Hashable, Sendable {
     public struct Change: Hashable, Sendable {
         public var partition: PartitionGrant
-        /// The member that gets the partition, or its first part.
+        /// The worker that gets the partition, or its first part.
         public var to: Revision
         public var cause: LoadCause
         /// The further parts, if it is split.
@@ -50,7 +50,8 @@ public struct LoadPlan: Hashable, Sendable {
     }
 }
 
-/// The format: partition · epoch · member · cause · number of parts · their starts and members · 0, or 1 · partition · epoch.
+/// The format: partition · epoch · worker · cause · number of parts · their starts and workers · 0, or 1 · partition ·
+/// epoch.
 extension LoadPlan.Change {
     fileprivate func encode(to bytes: inout [UInt8]) {
         bytes.appendVarint(UInt64(partition.partition))
@@ -128,13 +129,13 @@ extension PartitionGroup {
         }
     }
 
-    /// The members that get partitions.
+    /// The workers that get partitions.
     var receivers: [Revision] {
         let closed = Set(settings.cordoned + settings.draining)
         return members.filter { !closed.contains($0.name) && !$0.isAway }.map(\.number)
     }
 
-    /// The initial partitions that are pinned to a member which gets partitions.
+    /// The initial partitions that are pinned to a worker which gets partitions.
     var pinnedBases: Set<Int> {
         let open = Set(members.map(\.name)).subtracting(settings.cordoned + settings.draining)
         return Set(settings.pins.lazy.filter { open.contains($0.member) }.flatMap { $0.first...$0.last })

@@ -33,7 +33,7 @@ extension PartitionGroup {
         }
     }
 
-    /// Whether all members must know ranges.
+    /// Whether all workers must know ranges.
     var hasRanges: Bool { excerpt?.hasRanges ?? partitions.contains(where: \.hasRange) }
 
     /// Cancels the splits and merges whose moves have been cancelled, and executes those whose partitions have been released.

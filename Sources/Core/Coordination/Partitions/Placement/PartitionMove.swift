@@ -7,9 +7,9 @@ public struct PartitionMove: Hashable, Sendable {
         case unowned = 0
         /// Its owner is being drained.
         case draining = 1
-        /// The settings pin it to another member.
+        /// The settings pin it to another worker.
         case pin = 2
-        /// Its owner has more than its share, or the assignor prefers another member.
+        /// Its owner has more than its share, or the assignor prefers another worker.
         case balance = 3
         /// A ``LoadPlan`` moves it.
         case load = 4

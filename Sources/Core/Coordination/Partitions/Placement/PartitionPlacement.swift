@@ -5,21 +5,23 @@
 internal import Bytes
 internal import MVCC
 
-/// Computes which member should own each partition. This depends only on the group, and is cheap enough to repeat after every change.
+/// Computes which worker should own each partition. This depends only on the group, and is cheap enough to repeat after
+/// every change.
 struct PartitionPlacement {
     private let group: PartitionGroup
     private let seats: PartitionSeats
-    /// For each member, whether it gets partitions.
+    /// For each worker, whether it gets partitions.
     private let isReceiver: [Bool]
     private let shares: PartitionShares
-    /// The member that should own each partition, as an index into the members. Nil if the partition keeps its owner, or stays without one.
+    /// The worker that should own each partition, as an index into the workers. Nil if the partition keeps its owner,
+    /// or stays without one.
     private(set) var targets: [Int?]
     /// The partitions that a pin has placed.
     private(set) var pinned: Set<Int> = []
     /// The partitions that have keys.
     private let open: [Int]
 
-    /// - Parameter skipsAway: whether members that are away count as cordoned.
+    /// - Parameter skipsAway: whether workers that are away count as cordoned.
     init(_ group: PartitionGroup, skipsAway: Bool = false) {
         self.group = group
         seats = group.seats
@@ -39,7 +41,7 @@ struct PartitionPlacement {
         }
     }
 
-    /// Places the partitions of cordoned members, which keep them, and pinned partitions.
+    /// Places the partitions of cordoned workers, which keep them, and pinned partitions.
     private mutating func fix(_ cordoned: [[UInt8]]) {
         let names = Dictionary(group.members.indices.map { (group.members[$0].name, $0) }) { first, _ in first }
         let draining = Set(group.settings.draining)
@@ -67,7 +69,7 @@ struct PartitionPlacement {
             targets[partition] = member
             rooms[member] -= 1
         }
-        // Partitions that a member owns take precedence over those that are only moving to it.
+        // Partitions that a worker owns take precedence over those that are only moving to it.
         for (index, partition) in group.partitions.enumerated() where partition.next == .zero {
             keep(index, partition.owner)
         }
@@ -81,7 +83,8 @@ struct PartitionPlacement {
         distribute(rooms)
     }
 
-    /// Loads are not known here. So only partitions that cannot stay are placed, and a member without any gets its share by number.
+    /// Loads are not known here. So only partitions that cannot stay are placed, and a worker without any gets its
+    /// share by number.
     private mutating func placeForLoad() {
         if group.allows(.replacementByLoad) { replaceDrained() }
         var movable = group.members.map { _ in [Int]() }
@@ -98,7 +101,7 @@ struct PartitionPlacement {
         fillEmptyMembers(from: &movable)
         let unplaced = open.filter { targets[$0] == nil }
         guard let first = unplaced.first, !group.members.isEmpty else { return }
-        // The first members win ties, so each departure begins at another one.
+        // The first workers win ties, so start at a different worker for each departure.
         var hash = StableHash()
         hash.add(UInt64(first))
         let (start, zeros) = (Int(hash.value % UInt64(group.members.count)), group.members.map { _ in 0 })
@@ -107,7 +110,7 @@ struct PartitionPlacement {
         distribute(Array(rooms.suffix(start) + rooms.dropLast(start)))
     }
 
-    /// Each member without partitions gets all those of one that is drained, and with them a load that was balanced.
+    /// Each worker without partitions gets all those of one that is drained, and with them a load that was balanced.
     private mutating func replaceDrained() {
         guard !group.settings.draining.isEmpty else { return }
         var own = group.members.map { _ in [Int]() }
@@ -142,7 +145,7 @@ struct PartitionPlacement {
         func share(_ member: Int) -> Int { max(1, total * weights[member] / weight) }
         let empty = counts.indices.filter { isReceiver[$0] && counts[$0] == 0 }
         guard !empty.isEmpty else { return }
-        // The one with the most beyond its share comes last, and gives first.
+        // The worker with the most partitions beyond its share comes last, and gives one away first.
         var givers = counts.indices.filter { isReceiver[$0] }.sorted {
             (counts[$0] - share($0), $0) < (counts[$1] - share($1), $1)
         }
@@ -164,7 +167,7 @@ struct PartitionPlacement {
         }
     }
 
-    /// Distributes the rest in turn, so that the partitions of a member that left are divided among all others.
+    /// Distributes the rest in turn, so that the partitions of a worker that left are divided among all others.
     private mutating func distribute(_ rooms: [Int]) {
         var rooms = rooms
         var receivers = rooms.indices.filter { rooms[$0] > 0 }
@@ -211,11 +214,11 @@ struct PartitionPlacement {
     }
 }
 
-/// Rendezvous hashing: each partition selects one of the members, with a frequency proportional to their weights.
-/// Which of two members is preferred does not depend on the others.
+/// Rendezvous hashing: each partition selects one of the workers, with a frequency proportional to their weights. Which
+/// of two workers is preferred does not depend on the others.
 ///
-/// Each member has an exponentially distributed time with its weight as the rate, and the shortest time wins.
-/// Times are integers, so that all replicas agree.
+/// Each worker has an exponentially distributed time with its weight as the rate, and the shortest time wins. Times are
+/// integers, so that all replicas agree.
 struct RendezvousHash {
     private let runners: [(member: Int, weight: UInt64, hash: StableHash)]
 
@@ -232,7 +235,7 @@ struct RendezvousHash {
         for runner in runners {
             var hash = runner.hash
             hash.add(UInt64(partition))
-            // For most members, this lower bound of their time already exceeds the best one.
+            // For most workers, this lower bound of their time already exceeds the best one.
             if let best, Self.bound(hash.value) >= best.time &* runner.weight { continue }
             let time = Self.logarithm(hash.value) / runner.weight
             if let best, best.time <= time { continue }

@@ -61,7 +61,8 @@ extension PartitionGroup {
         let placement = PartitionPlacement(self)
         let draining = Set(settings.draining)
         let leaving = Set(members.filter { draining.contains($0.name) }.map(\.number))
-        // A member that is away keeps its share, so that a restart moves nothing. But it would not process a further partition.
+        // A worker that is away keeps its share, so that a restart moves nothing. But it would not process a further
+        // partition.
         let amongRunning = members.contains(where: \.isAway) ? PartitionPlacement(self, skipsAway: true).targets : []
         var moves: [PartitionMove] = []
         for (index, partition) in partitions.enumerated() {

@@ -1,7 +1,7 @@
 internal import MVCC
 
-/// Finds members by their numbers. One decision does this tens of thousands of times, and a binary search takes a fraction of the time of a hash
-/// table.
+/// Finds workers by their numbers. One decision does this tens of thousands of times, and a binary search takes a
+/// fraction of the time of a hash table.
 struct PartitionSeats {
     /// In ascending order.
     private let numbers: [Revision]
@@ -10,7 +10,7 @@ struct PartitionSeats {
 
     init(ascending numbers: [Revision]) { self.numbers = numbers }
 
-    /// The member's index in the group's members; nil if it is not among them.
+    /// The worker's index in the group's workers; nil if it is not among them.
     subscript(number: Revision) -> Int? {
         var (low, high) = (0, numbers.count)
         while low < high {

@@ -6,14 +6,14 @@ struct PartitionStandbys {
     private let members: [PartitionMember]
     private let seats: PartitionSeats
     private let weights: [Int]
-    /// For each member, the number of its zone.
+    /// For each worker, the number of its zone.
     private let zones: [Int]
-    /// The zones that have members which can be standbys.
+    /// The zones that have workers which can be standbys.
     private let zonesOpen: Set<Int>
     /// The number of standbys for each partition.
     private let count: Int
     private var rooms: [Int]
-    /// The members that can be standbys, those with the most room first. It is sorted when the first standby is added.
+    /// The workers that can be standbys, those with the most room first. It is sorted when the first standby is added.
     private var byRoom: [Int] = []
     /// Whether a standby can be replaced by a better one.
     private let mayShed: Bool
@@ -53,7 +53,8 @@ struct PartitionStandbys {
         return kept
     }
 
-    /// Adds standbys until the partition has enough: members in zones of their own first, and among them those with the most free capacity.
+    /// Adds standbys until the partition has enough: workers in zones of their own first, and among them those with the
+    /// most free capacity.
     mutating func filled(_ standbys: [Revision], of partition: Partition) -> [Revision] {
         var standbys = standbys
         var taken = ([partition.owner] + standbys).compactMap { seats[$0] }
@@ -77,7 +78,7 @@ struct PartitionStandbys {
         return standbys
     }
 
-    /// The first member wins a tie.
+    /// The first worker wins a tie.
     private func hasMoreRoom(_ a: Int, than b: Int) -> Bool { rooms[a] != rooms[b] ? rooms[a] > rooms[b] : a < b }
 
     private func isAlone(_ member: Int, _ taken: [Int]) -> Bool { !taken.contains { zones[$0] == zones[member] } }

@@ -1,17 +1,17 @@
 internal import Bytes
 public import MVCC
 
-/// The owner of a partition, and the member to which it moves.
+/// The owner of a partition, and the worker to which it moves.
 public struct Partition: Hashable, Sendable {
     /// The ``PartitionMember/number`` of the owner; zero if there is none.
     public internal(set) var owner = Revision.zero
     /// The revision at which the current or last owner got the partition: a fencing token that rises with each grant.
     public internal(set) var epoch = Revision.zero
-    /// The member that gets the partition when the owner has released it or left. Zero if the partition does not move.
+    /// The worker that gets the partition when the owner has released it or left. Zero if the partition does not move.
     public internal(set) var next = Revision.zero
     /// Whether the owner has been asked to release the partition.
     public internal(set) var isRecalled = false
-    /// Members that keep a copy, and are the first to get the partition when the owner has left.
+    /// Workers that keep a copy, and are the first to get the partition when the owner has left.
     public internal(set) var standbys: [Revision] = []
 
     /// Why a ``LoadPlan`` moved it last.
@@ -26,7 +26,7 @@ public struct Partition: Hashable, Sendable {
 
     init() {}
 
-    /// What splits and merges have made of it, or are about to.
+    /// The result of splits and merges, including a planned one.
     public internal(set) var shape: PartitionShape {
         get { if case .changed(let shape) = storedShape { shape } else { PartitionShape() } }
         set { storedShape = newValue == PartitionShape() ? .initial : .changed(newValue) }
@@ -43,7 +43,7 @@ public struct Partition: Hashable, Sendable {
     /// Whether it has only a part of the keys of an initial partition, or is about to.
     var hasRange: Bool { !hasInitialShape && (shape.range != nil || reshaping != nil) }
 
-    /// Its keys, if it has this number.
+    /// The partition's keys, given its number.
     public func range(as number: Int) -> PartitionRange { shape.range ?? PartitionRange(base: number) }
 
     /// Only this function assigns owners. The partition has no owner then, and its new epoch is higher than all earlier ones.
@@ -60,7 +60,7 @@ public struct Partition: Hashable, Sendable {
         if !hasInitialShape { shape.change = nil }
     }
 
-    /// The member that should own the partition.
+    /// The worker that should own the partition.
     var meant: Revision { next == .zero ? owner : next }
 
     /// Removes the owner. The epoch stays, so that the next one can be checked to be higher.

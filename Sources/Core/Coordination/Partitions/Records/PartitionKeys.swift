@@ -15,12 +15,12 @@ struct PartitionKeys {
         SystemKeyspace.prefix + Array("partition-rollback/".utf8) + prefix.dropFirst(Self.all.count)
     }
 
-    /// A ``LoadPlan`` that waits for approval. It is outside the prefix, because members and routers do not need it.
+    /// A ``LoadPlan`` that waits for approval. It is outside the prefix, because workers and routers do not need it.
     var proposal: [UInt8] {
         SystemKeyspace.prefix + Array("partition-proposal/".utf8) + prefix.dropFirst(Self.all.count)
     }
 
-    /// It has a ``PendingPlacement``.
+    /// The sweep whose record is the group's ``PendingPlacement``.
     var placement: Sweep { Sweep(.placement, Array(prefix.dropFirst(Self.all.count).dropLast())) }
 
     /// A ``PartitionSettings``.
@@ -60,12 +60,12 @@ struct PartitionKeys {
         return names
     }
 
-    /// The group and the member's number in the key of a member; nil for other keys.
+    /// The group and the worker's number in the key of a worker; nil for other keys.
     static func member(in key: [UInt8]) -> (group: [UInt8], number: Revision)? { number(in: key) { $0.members } }
 
     static func successor(in key: [UInt8]) -> (group: [UInt8], number: Revision)? { number(in: key) { $0.successors } }
 
-    /// The number in the key of a member or a successor.
+    /// The number in the key of a worker or a successor.
     static func number(in key: UnsafeRawBufferPointer) -> Revision {
         Revision(key.suffix(8).reduce(0) { $0 << 8 | Int64($1) })
     }

@@ -1,43 +1,45 @@
 internal import Bytes
 public import MVCC
 
-/// A member of a partition group, which owns partitions until its lease ends.
+/// A worker in a partition group (a `member` in the API), which owns partitions until its lease ends.
 ///
 /// Its encoding is the message `holdfast.v1.PartitionMember`.
 public struct PartitionMember: Hashable, Sendable {
     public var name: [UInt8]
-    /// How many partitions it gets compared with other members.
+    /// How many partitions it gets compared with other workers.
     public var weight = 1
     /// The availability zone. Standbys of a partition are in other zones than its owner, as far as there are any.
     public var zone: [UInt8] = []
-    /// Information for clients that route requests, such as the member's address.
+    /// Information for clients that route requests, such as the worker's address.
     public var metadata: [UInt8] = []
     /// Its host and process ID, for people. A cluster stores it from ``Feature/updates`` on.
     public var process: [UInt8] = []
-    /// Whether it knows ``PartitionRange``s. A member of an earlier release would work on all keys of a partition that was split.
+    /// Whether the worker supports ``PartitionRange``s. A worker of an earlier release would process all keys of a
+    /// partition that was split.
     public var knowsRanges = false
-    /// Whether it only keeps the partitions for a process that restarts. The next member of its name replaces it at once.
+    /// Whether this is only a placeholder that keeps the partitions for a process that restarts. The next worker with
+    /// its name replaces it at once.
     public var isAway = false
-    /// For a successor: the number of the member that began the succession. It keeps that place in the order of joining.
-    /// For one that is away and still waits: the member whose partitions it is to keep. It takes the place of no later one.
+    /// For a successor: the number of the worker that began the succession, whose place in the order of joining it
+    /// keeps. For a successor that is away and still waits: the number of the one worker whose partitions it may keep.
     var origin = Revision.zero
-    /// Lower for a member that joined earlier. A restart does not change it.
+    /// Lower for a worker that joined earlier. A restart does not change it.
     var seniority: Revision { origin == .zero ? number : origin }
 
-    /// The revision at which the member joined, which identifies it. A later process with the same name gets another number,
-    /// unless it has the same lease.
+    /// The revision at which the worker joined, which identifies it. A later process with the same name gets another
+    /// number, unless it has the same lease.
     public var number = Revision.zero
 
     public init(name: [UInt8]) { self.name = name }
 
-    /// Nil for bytes that are not a member within ``PartitionLimits``.
+    /// Nil for bytes that are not a worker within ``PartitionLimits``.
     public init?(_ bytes: [UInt8]) {
         self.init(name: [])
         guard RecordReader.read(bytes, { try read(&$0) }) != nil, !name.isEmpty else { return nil }
         weight = max(weight, 1)
     }
 
-    /// The name in an encoded member, whose first field it is. This copies nothing.
+    /// The name in an encoded worker, whose first field it is. This copies nothing.
     static func name(in encoded: [UInt8]) -> ArraySlice<UInt8> {
         let range: Range<Int> = encoded.withUnsafeBytes { bytes in
             var cursor = ByteCursor(bytes)

@@ -5,9 +5,9 @@ internal import MVCC
 ///
 /// An owner is named by its ``PartitionMember/seniority``, which a restart does not change.
 struct PartitionRollback {
-    /// Those of the initial partitions, or of their first ranges.
+    /// The owners of the initial partitions, or of their first ranges.
     private var owners: [Revision] = []
-    /// Those of the further ranges of each initial partition, in the order of their keys.
+    /// The owners of the further ranges of each initial partition, in the order of their keys.
     private var further: [Int: [(start: [UInt8], owner: Revision)]] = [:]
 
     init(_ group: PartitionGroup) {
@@ -49,7 +49,7 @@ struct PartitionRollback {
         return bytes
     }
 
-    /// The member that owned the first key of the range.
+    /// The worker that owned the first key of the range.
     func owner(of range: PartitionRange) -> Revision {
         let ranges = further[range.base] ?? []
         let count = ranges.countOfPrefix { !range.start.lexicographicallyPrecedes($0.start) }

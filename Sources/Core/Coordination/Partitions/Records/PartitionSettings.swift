@@ -4,13 +4,13 @@ internal import Bytes
 ///
 /// Its encoding is the message `holdfast.v1.PartitionSettings`.
 public struct PartitionSettings: Hashable, Sendable {
-    /// How partitions are assigned to members.
+    /// How partitions are assigned to workers.
     public enum Assignor: UInt8, CaseIterable, Hashable, Sendable {
         /// Divides partitions by weight, with as few moves as possible.
         case sticky = 0
-        /// Gives each member neighbouring partitions: the first members by name get the first partitions.
+        /// Gives each worker neighbouring partitions: the first workers by name get the first partitions.
         case range = 1
-        /// Uses a hash of partition and member, so that the list of members determines the placement.
+        /// Uses a hash of partition and worker, so that the list of workers determines the placement.
         case rendezvous = 2
         /// Uses pins only.
         case manual = 3
@@ -21,12 +21,12 @@ public struct PartitionSettings: Hashable, Sendable {
     /// Which moves need the approval of an operator.
     public enum Approval: UInt8, CaseIterable, Hashable, Sendable {
         case none = 0
-        /// Moves between live members, unless the owner is being drained.
+        /// Moves between live workers, unless the owner is being drained.
         case rebalancing = 1
         case everything = 2
     }
 
-    /// Partitions that a member owns as long as it belongs to the group.
+    /// Partitions that a worker owns as long as it belongs to the group.
     public struct Pin: Hashable, Sendable {
         public var first: Int
         public var last: Int
@@ -39,13 +39,13 @@ public struct PartitionSettings: Hashable, Sendable {
     public var boundaries: [[UInt8]] = []
     public var assignor = Assignor.sticky
     public var approval = Approval.none
-    /// The maximum number of partitions that move between members at the same time; 0 for no limit.
+    /// The maximum number of partitions that move between workers at the same time; 0 for no limit.
     public var movesMax = 0
-    /// Whether moves between live members are stopped: no owner is asked to release another partition.
+    /// Whether moves between live workers are stopped: no owner is asked to release another partition.
     public var isPaused = false
-    /// Names of members that keep their partitions but get no new ones.
+    /// Names of workers that keep their partitions but get no new ones.
     public var cordoned: [[UInt8]] = []
-    /// Names of members that release all their partitions.
+    /// Names of workers that release all their partitions.
     public var draining: [[UInt8]] = []
     public var pins: [Pin] = []
     /// The number of standbys for each partition.

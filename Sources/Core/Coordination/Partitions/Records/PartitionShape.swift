@@ -29,7 +29,8 @@ public struct PartitionRange: Hashable, Sendable {
     public var fraction: Double { (Double(hashes.upperBound - hashes.lowerBound) + 1) / 0x1p64 }
 }
 
-/// What splits and merges have made of a partition, or are about to. Its encoding is the message `holdfast.v1.PartitionShape`.
+/// A partition's keys after splits and merges, and its planned split or merge. Its encoding is the message
+/// `holdfast.v1.PartitionShape`.
 public struct PartitionShape: Hashable, Sendable {
     /// Changes only keys that have no owner, so a key never has two. The resulting partitions are then granted as usual.
     public enum Change: Hashable, Sendable {
@@ -39,7 +40,7 @@ public struct PartitionShape: Hashable, Sendable {
         case merge(with: Int)
     }
 
-    /// The keys from a position up to the next part, and the member that gets them.
+    /// The keys from a position up to the next part, and the worker that gets them.
     public struct Part: Hashable, Sendable {
         public var start: [UInt8]
         public var next: Revision

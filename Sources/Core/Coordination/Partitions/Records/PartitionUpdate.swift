@@ -17,10 +17,10 @@ public struct PartitionUpdate: Hashable, Sendable {
         case balance
     }
 
-    /// Settings that have their default here do not change. Members and pins are added to the lists.
+    /// Settings that have their default here do not change. Workers and pins are added to the lists.
     public private(set) var values = PartitionSettings(partitions: 0)
     public private(set) var cleared: [Setting] = []
-    /// Names of members that leave the lists.
+    /// Names of workers that leave the lists.
     public private(set) var uncordoned: [[UInt8]] = []
     public private(set) var undrained: [[UInt8]] = []
     public private(set) var unpinned: [[UInt8]] = []
