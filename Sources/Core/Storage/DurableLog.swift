@@ -75,7 +75,7 @@ public struct DurableLog: Sendable {
     public internal(set) var repairIndex: LogIndex?
 
     var rewrite: Rewrite?
-    /// Files that are no longer used, and that a full disk has kept. The next start or rewrite deletes them.
+    /// Unused files that could not be deleted because the disk was full. The next start or rewrite deletes them.
     var undeleted: [FileName] = []
 
     public init(options: StorageOptions = StorageOptions(), identity: Identity) {

@@ -30,7 +30,7 @@ struct ChangeLog: Sendable {
             heads[slot] = ~Int64(links.count - 1)
         }
 
-        /// The last one that was added comes first.
+        /// The changes of a revision, the last added first.
         func changes(at slot: Int) -> [Link] {
             let head = heads[slot]
             guard head <= 0 else { return [Link(id: VersionID(number: UInt64(head)), order: 0, next: -1)] }

@@ -34,7 +34,7 @@ struct Footprint: Hashable, Sendable {
 public struct StoreMemory: Hashable, Sendable {
     /// The current keys and values.
     public var current = 0
-    /// The part of those that belongs to registries.
+    /// The part of `current` that belongs to registries.
     public var registries = 0
     /// Old versions and the lists of changes, of the users' keys and of the registries'. A compaction frees them.
     public var history = 0
@@ -46,7 +46,8 @@ public struct StoreMemory: Hashable, Sendable {
 }
 
 extension StoreView {
-    /// It depends on the sweep, like ``historyBytes``: no decision may depend on it when an entry is applied.
+    /// The memory of the store. It depends on the sweep, like ``historyBytes``: no decision may depend on it when an
+    /// entry is applied.
     public var memory: StoreMemory {
         var memory = StoreMemory()
         memory.current = users.currentMemoryBytes + system.currentMemoryBytes
@@ -62,7 +63,7 @@ extension StoreView {
 }
 
 extension Keyspace {
-    /// With all that a compaction would not free.
+    /// The memory that a compaction would not free.
     fileprivate var currentMemoryBytes: Int {
         versions.memoryBytes - historySize.storedBytes + liveSize.leasedBytes
             + OrderedTree.memoryBytes(keys: live.count, keyBytes: liveSize.keyBytes)

@@ -19,7 +19,8 @@ struct Keyspace: Sendable {
     var changes = ChangeLog()
     /// All changes from this revision on are complete. It is below the floor until the sweep has started.
     var intactFrom = Revision.nothingCompacted
-    /// That of the registries' keyspace counts for both. Here it adds nothing to the cost of copying a view.
+    /// The meter of the registries' keyspace counts the steps of both keyspaces. It is stored here, where it adds
+    /// nothing to the cost of copying a view.
     var meter: StepMeter?
 
     init() {}
@@ -27,9 +28,9 @@ struct Keyspace: Sendable {
     /// An empty keyspace without a history before the floor.
     init(floor: Revision) { (self.floor, intactFrom) = (floor, floor) }
 
-    /// One search, and one append. Returns the new version, and the replaced one if the key existed.
+    /// Puts a key, with one search and one append. Returns the new version, and the replaced one if the key existed.
     ///
-    /// - Parameter value: that of the operation, or the current one if the operation ignores its own.
+    /// - Parameter value: the operation's value, or the current one if the operation ignores its own.
     mutating func put(
         _ operation: borrowing PutOperation, value: [UInt8], modified: Int64, order: UInt32
     ) -> (header: VersionHeader, previous: VersionLayout?) {

@@ -9,7 +9,7 @@ struct VersionCursor: Sendable {
     private var live: TreeCursor
     private var deleted: TreeCursor?
 
-    /// - Parameter orderEnd: not 0.
+    /// - Parameter orderEnd: must not be 0.
     init(_ range: KeyRange, at revision: Revision?, before orderEnd: UInt32 = .max, in keys: Keyspace.Contents) {
         (self.range, self.revision, self.orderEnd, versions) = (range, revision?.number, orderEnd, keys.versions)
         live = TreeCursor(keys.live, at: range.key)

@@ -80,7 +80,7 @@ public struct LeasedKeys: Sendable {
 /// The keys attached to one lease. Most leases have a single key (a lock, an election, a member's name), which needs no tree.
 enum AttachedKeys: Sendable {
     case one([UInt8])
-    /// Its versions have no meaning.
+    /// A tree that is used as a set: its version IDs have no meaning.
     case several(OrderedTree)
 
     var count: Int {

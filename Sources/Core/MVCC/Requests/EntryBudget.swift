@@ -1,14 +1,16 @@
-/// The limit for the work of one command of the log, and the prices of that work. No other write is applied meanwhile.
+/// The limit for the work of one command of the log, and the cost of each kind of work. No other write is applied
+/// meanwhile.
 ///
-/// A step takes about 0.1 µs. Deleting ordinary keys, also with their lease, is free: it cannot be split, and their puts have paid for it.
-/// The prices decide which transactions are applied, so a change of them needs a feature level.
+/// A step takes about 0.1 µs. Deleting ordinary keys, also with their lease, is free: it cannot be split, and its cost
+/// is bounded by the earlier puts. The costs decide which transactions are applied, so a change of them needs a feature
+/// level.
 public enum EntryBudget {
     /// The limit. A registry's command and the transaction that is attached to it get half each.
     public static let steps = 1_000_000
 
-    /// A key that a scan or a comparison passes.
+    /// The cost of a key that a scan or a comparison visits.
     public static let visit = 1
-    /// A key that a range passes, and may copy.
+    /// The cost of a key that a range read visits, and may copy.
     public static let copy = 4
     /// A search: for one key, for the number of keys in a range, or for the start of a scan.
     public static let lookup = 10
@@ -44,7 +46,7 @@ extension StoreView {
 }
 
 extension VersionedStore {
-    /// It counts the steps of this store, and of the views that are taken from now on.
+    /// Counts the steps of this store, and of the views that are taken from now on.
     public var meter: StepMeter? {
         get { view.system.meter }
         set { view.system.meter = newValue }

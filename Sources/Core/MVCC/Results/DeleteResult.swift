@@ -8,7 +8,7 @@ public struct DeleteResult: Hashable, Sendable {
         found = .ready(previous)
     }
 
-    /// Reads them now if they are deferred.
+    /// The deleted versions. If they are deferred, this reads them.
     @inlinable
     public var previous: [KeyValue] { found.all }
 }

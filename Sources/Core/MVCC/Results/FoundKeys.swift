@@ -1,14 +1,15 @@
 /// The keys and values in a result.
 ///
-/// Every member applies a write, but only one has its client. So a write keeps only few of the keys that it reads; for more, it keeps the state
-/// from which they can be read. Values of more than 256 bytes are shared with the store and take no memory of their own.
+/// Every member applies a write, but only one responds to the client. So a write keeps only a few of the keys that it
+/// reads; for more, it keeps the state from which they can be read. Values of more than 256 bytes are shared with the
+/// store and take no memory of their own.
 public enum FoundKeys: Sendable {
     case ready([KeyValue])
     indirect case deferred(DeferredRead)
 
     /// The default for the bytes of keys that one request keeps, with ``overheadBytes`` for each.
     public static let keyBytesKept = 16 << 10
-    /// No encoding of a key and its version needs fewer further bytes.
+    /// The minimum size of an encoded key and its version, beyond the key's own bytes.
     static let overheadBytes = 6
 
     /// Reads deferred keys in one step, whatever time and memory that takes.

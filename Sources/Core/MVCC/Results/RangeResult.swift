@@ -12,7 +12,7 @@ public struct RangeResult: Hashable, Sendable {
         self.count = count
     }
 
-    /// Reads them now if they are deferred.
+    /// The keys and values. If they are deferred, this reads them.
     @inlinable
     public var keyValues: [KeyValue] {
         get { found.all }

@@ -37,7 +37,7 @@ public struct KeyspaceImport: Sendable {
     /// Adds the next version. Returns false if it is out of order, or one that no store can have.
     public mutating func add(_ version: StoredVersion) -> Bool { version.isValid && addToItsKeyspace(version) }
 
-    /// The same, but it may also be a version of a registry's key.
+    /// Like ``add(_:)``, but the version may also be of a registry's key.
     public mutating func addToItsKeyspace(_ version: StoredVersion) -> Bool {
         let position = (version.keyValue.modified.number, version.order)
         guard version.isValidInItsKeyspace, last < position else { return false }

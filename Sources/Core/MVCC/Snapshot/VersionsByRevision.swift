@@ -13,7 +13,7 @@ public struct StoredVersion: Hashable, Sendable {
     /// Whether the users' keyspace of a store can have this version.
     public var isValid: Bool { isValidInItsKeyspace && !SystemKeyspace.contains(keyValue.key) }
 
-    /// The same, but it may also be a version of a registry's key.
+    /// Like ``isValid``, but the version may also be of a registry's key.
     public var isValidInItsKeyspace: Bool {
         let (key, modified) = (keyValue.key, keyValue.modified.number)
         return (1...SnapshotFormat.numberMax).contains(modified) && !key.isEmpty
@@ -42,7 +42,7 @@ public struct VersionsByRevision: Sendable {
     /// The keys whose versions before the floor are still to be found.
     private var trees: [TreeCursor] = []
     private var sorted = SortedRuns(Order())
-    /// These versions in order, and how many of them were returned.
+    /// The versions from before the floor in order, and how many of them were returned.
     private var older: [VersionID] = []
     private var returned = 0
     private var changes: ChangeLog.Cursor
@@ -72,7 +72,8 @@ public struct VersionsByRevision: Sendable {
         nextRecord().map { StoredVersion($0.keyValue, order: $0.header.order) }
     }
 
-    /// The same without a copy. The version that `body` gets has neither key nor value. Returns false at the end.
+    /// Like ``next()``, without a copy: `body` gets the key and the value separately from the version. Returns false at
+    /// the end.
     public mutating func withNext(
         _ body: (StoredVersion, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Void
     ) -> Bool {

@@ -138,7 +138,8 @@ struct FirstKeys: Sendable {
         return keyValues
     }
 
-    /// If a key that is dropped here belongs to the result, so do all that are kept, and these show that the result is too large.
+    /// Drops the keys beyond the limits. If a dropped key belongs to the result, so do all kept keys, and these already
+    /// show that the result is too large.
     private mutating func prune() {
         keyValues.sort { [query] in query.precedes($0, $1) }
         var kept = 0

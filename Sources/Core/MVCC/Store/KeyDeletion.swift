@@ -34,7 +34,8 @@ struct KeyDeletion: Sendable {
         return true
     }
 
-    /// Only every so many keys can begin a run, so that scattered keys cost few further searches.
+    /// Runs of adjacent keys are searched only at intervals of this many keys, so that scattered keys cost few extra
+    /// searches.
     private static let runMin = 16
 
     /// How many of the next keys follow each other in the store. Deleting them as a range takes half the time.

@@ -51,7 +51,7 @@ struct PendingRevision: Sendable {
         return count - before
     }
 
-    /// The last versions of so many keys are in memory together.
+    /// The maximum number of deleted keys whose last versions are in memory together.
     private static let deletedAtOnce = 4_096
 
     /// Deletes a key, if it exists.

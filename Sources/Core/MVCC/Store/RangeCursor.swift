@@ -56,7 +56,7 @@ public struct RangeCursor: Sendable {
             query, at: isLatest ? view.revision : query.revision, in: keyspace.contents, isLatest: isLatest)
     }
 
-    /// The count is not needed again, so any will do.
+    /// A deferred read needs no count, so this passes 0.
     init(_ read: DeferredRead) { self.init(read.query, read.start, knownCount: 0, keyBytesKept: nil) }
 
     private init(_ query: RangeQuery, _ walk: VersionCursor, knownCount: Int?, keyBytesKept: Int?) {
@@ -78,7 +78,7 @@ public struct RangeCursor: Sendable {
         return advance(&budget, bytesMax: bytesMax)
     }
 
-    /// Copying so many bytes takes as long as visiting a key.
+    /// Copying this many bytes takes as long as visiting a key.
     private static let keyBytesPerVisit = 2_048
 
     /// Reduces the budget by one for each key that it visits, and by more for long keys that it sorts.
@@ -147,7 +147,7 @@ public struct RangeCursor: Sendable {
             return 0
         }
         if query.limit == 1, let rank = query.rank(of: record) {
-            // Of equal ones, the result has the lowest key, which came first.
+            // Among equal ranks the result has the lowest key, which came first.
             guard rank < lowestRank else { return 0 }
             lowestRank = rank
         }
@@ -159,7 +159,7 @@ public struct RangeCursor: Sendable {
         } else if min(matched, query.keysMax) * FoundKeys.overheadBytes <= keyBytesLeft {
             first?.add(keyValue)
         } else {
-            // So many keys are too much, whichever they are.
+            // This many keys exceed the limit, whichever they are.
             (first, keyBytesLeft) = (nil, -1)
         }
         return query.isInKeyOrder ? 0 : record.layout.keyCount

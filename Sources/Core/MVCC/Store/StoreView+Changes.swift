@@ -57,7 +57,7 @@ extension Keyspace {
             previous: previous?.isTombstone == false ? previous?.keyValue(key) : nil)
     }
 
-    /// The same as a watcher gets it, if its key is wanted.
+    /// The change as a watcher receives it; nil if its key is not wanted.
     @inline(__always)
     func event(_ id: VersionID, withPrevious: Bool, if isWanted: ([UInt8]) -> Bool) -> Change? {
         guard let record = versions[id], case let key = record.key, isWanted(key) else { return nil }

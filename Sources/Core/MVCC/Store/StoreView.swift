@@ -83,7 +83,7 @@ public struct StoreView: Sendable {
         return isSystem ? system.versions[id] : users.versions[id]
     }
 
-    /// The same without key and value.
+    /// The current version of `key`, without its key and value.
     func header(of key: [UInt8]) -> VersionHeader? {
         let isSystem = SystemKeyspace.contains(key)
         guard let id = key.withUnsafeBytes((isSystem ? system.live : users.live).find) else { return nil }

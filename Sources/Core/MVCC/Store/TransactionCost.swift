@@ -17,10 +17,10 @@ private struct TransactionCost {
     let view: StoreView
     let limit: Int
     private var own = 0
-    /// The ranges that pass all their keys, and what each of them may spend on the keys that the transaction puts.
+    /// The number of ranges that visit all their keys. Each of them may also visit the keys that the transaction puts.
     private var walks = 0
     private var putKeys = 0
-    /// Results keep only so many keys together. The rest is read after the entry.
+    /// The number of keys that the results may still keep. The rest is read after the entry.
     private var keptKeysLeft = FoundKeys.keyBytesKept / FoundKeys.overheadBytes
 
     /// Sorting copies a key, and compares it several times.
@@ -82,7 +82,8 @@ private struct TransactionCost {
         if isSorted { addSortedBytes(of: query) }
     }
 
-    /// Those up to the last compaction do not count, because other members may have swept them.
+    /// Adds the cost of the range's deleted keys. Deletions up to the last compaction do not count, because other
+    /// members may have swept them.
     private mutating func addDeletedKeys(of range: KeyRange, each steps: Int) {
         let keyspace = view[keyspaceOf: range.key]
         var cursor = TreeCursor(keyspace.deleted, at: range.key)

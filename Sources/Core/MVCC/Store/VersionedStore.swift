@@ -11,9 +11,11 @@ public struct VersionedStore: Sendable {
     public internal(set) var counts = OperationCounts()
     /// The bytes of keys that the result of a write keeps; see ``FoundKeys``. No result depends on it.
     public var keyBytesKept = FoundKeys.keyBytesKept
-    /// Whether ``WriteOutcome/changes`` is complete however long it is. Otherwise it has only as many as ``keyBytesKept`` is worth.
+    /// Whether ``WriteOutcome/changes`` is complete however long it is. Otherwise it has only the first changes, in
+    /// proportion to ``keyBytesKept``.
     public var keepsAllChanges = true
-    /// For the next call of ``apply(_:by:leaseExists:budget:)``. When that write is complete, it has the keys that were reached.
+    /// Keys that the next call of ``apply(_:by:leaseExists:budget:)`` must not delete. When that write is complete,
+    /// this also records which of them its deletions reached.
     public var spared: SparedKeys?
 
     // Behind pointers, because both are large and every write checks whether they are set.

@@ -10,7 +10,8 @@ struct OrderedTree: Sendable {
 
     init(root: Node = Node(), count: Int = 0) { (self.root, self.count) = (root, count) }
 
-    /// The memory of a tree with so many keys: a slot and an ID for each, its share of a node, and a quarter of spare capacity.
+    /// The memory of a tree with this many keys: a slot and an ID for each, its share of a node, and a quarter of spare
+    /// capacity.
     static func memoryBytes(keys: Int, keyBytes: Int) -> Int { keys * 26 + keyBytes + keyBytes / 4 }
 
     func find(_ key: UnsafeRawBufferPointer) -> VersionID? {

@@ -12,7 +12,8 @@ struct VersionChunk: Sendable {
 
     private var bytes: [UInt8] = []
     private(set) var longValues: [[UInt8]] = []
-    /// The versions in `bytes`, those of them that were not removed, and those of these that have a long value.
+    /// The slots with a version in `bytes`. `alive` has those that were not removed, and `withLongValue` those of
+    /// `alive` with a long value.
     private var stored = SlotSet()
     private(set) var alive = SlotSet()
     private var withLongValue = SlotSet()
@@ -21,7 +22,7 @@ struct VersionChunk: Sendable {
     var isEmpty: Bool { alive.isEmpty }
     var isFull: Bool { stored[63] || bytes.count >= Self.bytesMax }
     var isSparse: Bool { removedBytes > bytes.count / 8 }
-    /// Without its long values.
+    /// The memory of the chunk, without its long values.
     var memoryBytes: Int { bytes.count + Self.allocationBytes + MemoryLayout<Self>.stride }
 
     /// Nil if the version was removed.

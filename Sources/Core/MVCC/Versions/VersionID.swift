@@ -4,7 +4,7 @@
 struct VersionID: Hashable, Sendable {
     var number: UInt64
 
-    /// No version has it.
+    /// An ID that no version has.
     static let none = VersionID(number: 0)
 
     var chunk: UInt64 { number >> 6 }

@@ -1,6 +1,7 @@
 /// The versions of one key form a chain, from the newest to the oldest that was not swept.
 ///
-/// A version skips to the last one before it whose depth is a multiple of 16. Such a one skips to its own depth without the lowest bit.
+/// Each version has a skip link to the last earlier version whose depth is a multiple of 16. Those versions link to
+/// their own depth with the lowest set bit cleared.
 extension VersionLog {
     private static let stride: UInt64 = 16
 
@@ -50,7 +51,7 @@ extension VersionLog {
 /// A read can see a version that is above the floor, or the newest one at or below it unless that is a tombstone.
 /// A tombstone exactly at the floor counts too, because a watcher may start there.
 struct ChainCursor: Sendable {
-    /// So many versions are found by one search.
+    /// The number of versions that one search finds.
     private static let blockCount: UInt64 = 1_024
 
     private var newest = VersionID.none

@@ -26,7 +26,7 @@ struct VersionLog: Sendable {
     /// Nil if the version was removed.
     subscript(id: VersionID) -> VersionRecord? { withChunk(of: id) { $0.record(of: id) } }
 
-    /// The same without key and value. Its position in the chunk is valid only until the log changes.
+    /// The version without its key and value. Its position in the chunk is valid only until the log changes.
     func layout(of id: VersionID) -> VersionLayout? { withChunk(of: id) { $0.layout(of: id) } }
 
     /// Empty if the version was removed.
@@ -108,7 +108,7 @@ struct VersionLog: Sendable {
         if id.chunk == nextID.chunk { open.clearLease(of: id) } else { change(id.chunk) { $0.clearLease(of: id) } }
     }
 
-    /// Copies what lives out of sparse chunks. Returns whether none is left.
+    /// Packs sparse chunks, by copying the versions that were not removed. Returns whether no sparse chunk is left.
     mutating func pack(_ budget: inout Int) -> Bool {
         while budget > 0, let number = sparse.popLast() {
             budget -= 1

@@ -2,11 +2,13 @@
     internal import Mutations
 #endif
 
-/// Finds, over several turns, what the watchers of one keyspace want of a revision with many changes. It keeps no other changes.
+/// Finds, over several turns, the changes of a large revision that the watchers of one keyspace need. It keeps no other
+/// changes.
 ///
-/// Beyond `bytesMax`, ranges with many changes are given up. Their watchers read the revision by themselves, if there is memory for that.
+/// Beyond `bytesMax`, ranges with many changes are given up. Their watchers read the revision by themselves, if there
+/// is memory for that.
 struct RevisionScan: Sendable {
-    /// A range may have so many changes whatever the others take.
+    /// A range with at most this many changes is never given up.
     private static let fewChanges = 16
 
     let isOfSystem: Bool
@@ -37,7 +39,8 @@ struct RevisionScan: Sendable {
         return rest.isEmpty
     }
 
-    /// Gives the next place to the ranges that have the key. Returns whether there is one.
+    /// Adds the index of the next change to the watched ranges that contain the key. Returns whether there is such a
+    /// range.
     private mutating func note(_ key: [UInt8], in index: WatcherIndex) -> Bool {
         var isWanted = false
         index.forEachRange(containing: key) { range in

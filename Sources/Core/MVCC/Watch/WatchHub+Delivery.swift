@@ -24,7 +24,7 @@ extension WatchHub {
 
         let revision: Revision
         var audiences: [Audience] = []
-        /// These find further audiences before the first one gets anything.
+        /// Scans that must finish finding the audiences before the first one gets any events.
         var scans: [RevisionScan] = []
         /// The next audience, and the next watcher in it.
         var audience = 0
@@ -151,7 +151,8 @@ extension WatchHub {
 }
 
 extension WatchHub.Watcher {
-    /// The kinds of changes that it wants; nil if it has the revision. It may have read on by itself since the delivery started.
+    /// The kinds of changes that the watcher wants; nil if it already has the revision. It may have caught up by itself
+    /// since the delivery started.
     @inline(__always)
     fileprivate mutating func receive(_ revision: Revision) -> (puts: Bool, deletes: Bool)? {
         guard case .synced(let from) = progress, from <= revision else { return nil }

@@ -113,7 +113,8 @@ extension WatchStreams {
         guard let number = streams[stream.place]?.behind.popFirst(),
             let watcher = streams[stream.place]?.watchers[number], let own = watchers[watcher]
         else { return }
-        // Clients retry after other errors, and would never get past this revision. After this one they read the keys again.
+        // Ends the watcher as compacted, so that its client reads the keys again. After any other error the client
+        // would retry, and never get past this revision.
         func giveUp(at revision: Revision) {
             remove(number, of: stream)
             receiver.noteTooLarge(revision)

@@ -29,8 +29,8 @@ public enum Input: Sendable {
     case applied(through: LogIndex)
     /// Entries in memory up to this index may be dropped; a member that needs them gets a snapshot. Indexes above the applied index are ignored.
     case compact(through: LogIndex)
-    /// This member's *own* connection to the leader was refused, or it misses the leader together with a quorum.
-    /// It leaves `yieldedTicks` to others before it campaigns.
+    /// This member's *own* connection to the leader was refused, or this member and a quorum have stopped receiving the
+    /// leader's messages. It waits `yieldedTicks` before it campaigns, so that others can campaign first.
     case leaderIsGone(MemberID, yieldedTicks: Int = 0)
     /// The latest durable snapshot of this member and its size, in response to ``Effects/snapshotWanted``.
     case snapshotAvailable(SnapshotMetadata, bytes: UInt64)

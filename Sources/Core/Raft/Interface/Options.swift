@@ -11,7 +11,8 @@ public struct Options: Hashable, Sendable {
     /// The delay between a refused connection to the leader and a voter's pre-vote requests. It is random, so that two followers that detect
     /// the same crash do not campaign at the same moment.
     public var refusedConnectionTicks = 1...4
-    /// How many election timeouts this member leaves to the others before it campaigns. It does not wait for a candidate whose log is too short.
+    /// How many election timeouts this member skips before it campaigns, so that others can campaign first. It does not
+    /// wait for a candidate whose log is too short.
     public var campaignsSkipped = 0
     /// Maximum payload of one append. A single larger entry is sent alone.
     public var appendBytesMax = 1 << 20

@@ -227,8 +227,9 @@ extension RaftNode {
 
     var isOwnVoteDurable: Bool { outstanding.durableTerm == term && outstanding.durableVote == id }
 
-    /// The member stops being sticky to a leader that it has found gone itself. Reports of other members alone never count.
-    /// With leader leases this hint is ignored too: the leader may be disconnected and still serve reads.
+    /// Ends the leader stickiness when this member has itself detected that the leader is gone. Reports of other
+    /// members alone never count. With leader leases the hint is ignored: the leader may be disconnected and still
+    /// serve reads.
     mutating func leaderIsGone(_ gone: MemberID, yielding ticks: Int, _ effects: inout Effects) {
         guard case .follower(let leader) = state, leader == gone, lease.voteHoldTicks == 0 else { return }
         becomeFollower(in: term, leader: nil, &effects)

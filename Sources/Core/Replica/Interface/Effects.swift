@@ -45,8 +45,8 @@ public enum ReplicaEvent: Sendable {
     case restoredFromLeader(SnapshotMetadata)
     /// Entries that this member's disk had lost were received from a peer.
     case entriesRecovered(first: LogIndex, last: LogIndex, from: MemberID)
-    /// Another member knows more of this member's log or votes than its disk has: the disk was reset to an earlier copy.
-    /// The log now ends with the first entry and ended with the second one before.
+    /// Another member knows more of this member's log or votes than its disk has: the disk was reset to an earlier
+    /// copy. The log now ends at `to`, and ended at `from` before the reset.
     case diskSetBack(to: LogEnd, from: LogEnd, by: MemberID)
     /// The disk was reset to an earlier copy.
     /// This member neither votes nor acknowledges entries until these members have reported how far their logs reach.
@@ -55,11 +55,12 @@ public enum ReplicaEvent: Sendable {
     case repairStalled(LogEnd)
     /// The log is complete again up to the promised end, or a leader has replaced the lost entries.
     case logRepaired(LogEnd)
-    /// A part of the stored data cannot be read any more. The member continues and writes it again. ``damageRepaired(_:)`` follows.
+    /// A part of the stored data is corrupt or unreadable. The member continues and rewrites it. ``damageRepaired(_:)``
+    /// follows.
     case damageFound(StoredDamage)
     /// The content of the damaged file is durable in other files, so a restart loses nothing.
     case damageRepaired(StoredDamage)
-    /// The files have nothing from this entry or before it that the state after the entry lacks.
+    /// The log and snapshot files no longer contain data that was deleted up to this entry.
     case filesRewritten(through: LogIndex)
     /// ``Input/rewriteFiles`` was given up for lack of space.
     case rewriteFailed(DiskError)

@@ -23,16 +23,17 @@ public enum Input: Sendable {
     case disconnected(MemberID)
     /// This member's own connection to a peer closed and an immediate reconnect was refused.
     case connectionRefused(MemberID)
-    /// This member and a quorum of the voters have received nothing from their leader for unusually long.
-    /// `place` of them are to campaign before this one.
+    /// This member and a quorum of the voters have received nothing from their leader for unusually long. `place` is
+    /// the number of voters that should campaign before this member.
     case leaderIsSilent(MemberID, place: Int)
     /// Continue the work that ``Effects/hasMoreWork`` announced.
     case proceed
     /// Advances cluster time by this duration at once, as if all members had been paused. For tests of leases and other expiring data.
     case stoodStill(for: Duration)
-    /// The time of day in nanoseconds since 1970, less the monotonic clock, has changed. `random` may become the ID of the history.
+    /// The offset between the time of day (nanoseconds since 1970) and the monotonic clock has changed. `random` may
+    /// become the ID of the history.
     case timeOfDay(offset: UInt64, random: UInt64)
-    /// Replace the snapshots and the log, unless that is under way. It takes a leader.
+    /// Replace the snapshots and the log, unless that is under way. The cluster must have a leader.
     /// ``ReplicaEvent/filesRewritten(through:)`` or ``ReplicaEvent/rewriteFailed(_:)`` follows.
     case rewriteFiles
     /// Give up leadership, and do not campaign for this duration.

@@ -21,7 +21,7 @@ public struct MembershipChange: Hashable, Sendable {
 
     /// The steps, carried out in order.
     public var steps: [Step]
-    /// They must be valid just before its entry. Only from `Feature.fencedAdministration`.
+    /// Fencing tokens that must be valid just before the configuration entry. Requires `Feature.fencedAdministration`.
     public var fences: [Fence]
 
     public init(_ steps: [Step], fences: [Fence] = []) { (self.steps, self.fences) = (steps, fences) }

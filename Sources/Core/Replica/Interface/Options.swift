@@ -45,7 +45,8 @@ public struct Options: Sendable {
     public var checkpointBytes: UInt64 = 16 << 20
     /// Interval in entries at which members compare the results of the entries.
     public var checkpointEntries: UInt64 = 1_000
-    /// Duration in ticks of a full scrub: everything on the disk is read again, in pieces, and damage is repaired; 0 disables it.
+    /// Duration in ticks of a full scrub: everything on the disk is re-read, in pieces, and damage is repaired; 0
+    /// disables it.
     public var scrubTicks: UInt64 = 0
     /// Whether this member keeps its vote for an election timeout after the last message from a leader, and after its start. If all voters do, a
     /// leader to which a majority has recently responded serves linearizable reads without a round trip. See the documentation page of this module.
@@ -62,9 +63,9 @@ public struct Options: Sendable {
     public var finishesUpgrades = false
     /// Number of cached results per client, for retried requests. Simulations set other values. All members must have the same value.
     public var resultsKept = ClientRequestLimits.sequencesMax
-    /// Number of clients that may have an ID. The same holds for this value.
+    /// Number of clients that may have an ID. All members must have the same value.
     public var clientIDsMax = ClientRequestLimits.clientsMax
-    /// How much a registry does in one entry. The same holds for these values.
+    /// How much a registry does in one entry. All members must have the same values.
     public var registryBounds = RegistryBounds()
     /// Bytes of keys that the result of a write keeps. With more, they are read later, and only by the member that has the client.
     public var keyBytesKept = FoundKeys.keyBytesKept
@@ -76,7 +77,7 @@ public struct Options: Sendable {
 
     public init() {}
 
-    /// Sets what is not a part of the replicated state.
+    /// Applies the options of the state machine that are not part of the replicated state.
     func configure(_ state: inout CoordinationState) {
         (state.resultsKept, state.clientIDsMax, state.keyBytesKept) = (resultsKept, clientIDsMax, keyBytesKept)
         (state.registryBounds, state.reportsAllChanges) = (registryBounds, false)

@@ -79,7 +79,7 @@ struct MembershipChangeValidator {
     private func checkHealth(of voters: [MemberID]) throws(MembershipError) {
         let received = voters.filter { $0 == leader || status(of: $0)?.isRecentlyActive ?? false }
         guard 2 * received.count > voters.count else { throw .unhealthy }
-        // Without this leader, another one needs links of its own.
+        // If this leader is removed, another voter must be able to reach a quorum.
         let canElect = received.contains { next in
             mayLead(next) && 2 * received.count { $0 == next || reaches(next, $0) } > voters.count
         }

@@ -1,7 +1,8 @@
 internal import Bytes
 internal import Raft
 
-/// How far a member is on its way into the cluster: which initial members are known to be blank, and which events were reported.
+/// The progress of a member's admission: which initial members are known to be blank (have never taken part), and which
+/// events were reported.
 ///
 /// Whether the member is recognised is not kept here: its durable term stores that.
 struct Admission: Sendable {

@@ -18,7 +18,7 @@ struct ClusterClock: Sendable {
     private var value: ClusterTime
     /// When a leader's clock had `value`; nil on other members.
     private var since: Instant?
-    /// A leader's time stands still here.
+    /// A leader's cluster time does not advance beyond this value.
     private var limit = UInt64.max
     /// The last reading at which nothing had a deadline. Until then the time needed no entries to advance.
     private var idleUntil: UInt64 = 0
@@ -36,7 +36,7 @@ struct ClusterClock: Sendable {
         ClusterTime(nanoseconds: max(value.nanoseconds, min(unlimited(at: now), limit)))
     }
 
-    /// Whether this member leads, and its time waits for the log.
+    /// Whether this member is the leader, and its cluster time has stopped until another entry is applied.
     func isStanding(at now: Instant) -> Bool { since != nil && unlimited(at: now) > limit }
 
     private func unlimited(at now: Instant) -> UInt64 {

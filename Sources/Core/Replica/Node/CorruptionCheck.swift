@@ -17,7 +17,7 @@ struct CorruptionCheck: Sendable {
     /// Each member's last report while `requested` is set. A follower with a faster disk applies the checkpoint first.
     private var earlyReports: [MemberID: (index: LogIndex, hash: UInt64)] = [:]
     private(set) var round: UInt64 = 0
-    /// The key at which the next scan of the state in memory starts, and the index of the state that had it.
+    /// The key at which the next scan of the state in memory starts, and the applied index at which that key existed.
     private var next: (key: [UInt8], index: UInt64) = ([], 0)
     private(set) var lastIndex: LogIndex = .zero
     private(set) var lastTick: UInt64 = 0

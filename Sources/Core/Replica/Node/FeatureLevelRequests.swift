@@ -1,7 +1,7 @@
 internal import Bytes
 internal import Coordination
 
-/// The raises of the cluster's feature level that operators want from this member, and the one that it has sent.
+/// The feature level that operators have requested at this member, and the raise that the member has sent.
 struct FeatureLevelRequests: Sendable {
     /// The highest level that an operator has requested at this member.
     private(set) var wanted: UInt32 = 0
@@ -12,7 +12,8 @@ struct FeatureLevelRequests: Sendable {
 
     mutating func want(_ level: UInt32) { wanted = max(wanted, level) }
 
-    /// A request that has failed must not take effect later: members may have gone back to the older release since.
+    /// Drops the requested level unless its request is still held. A request that has failed must not take effect
+    /// later, because members may have gone back to the older release since.
     mutating func keepWanted(by held: [Request]) {
         let isHeld = held.contains { request in
             if case .write(let command) = request.operation {

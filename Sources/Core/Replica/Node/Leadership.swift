@@ -2,8 +2,8 @@ internal import Bytes
 internal import Coordination
 internal import Raft
 
-/// What only a leader has. It begins in the step of the core that wins a term and is dropped in the step that ends the leadership,
-/// so nothing of it reaches another term.
+/// The state that only a leader has. It is created in the step of the core that wins a term and dropped in the step
+/// that ends the leadership, so none of it carries over to another term.
 struct Leadership: Sendable {
     /// Maximum number of forwarded transfers. Further ones are rejected.
     static let forwardedTransfersMax = 64
@@ -37,7 +37,7 @@ struct Leadership: Sendable {
     struct Probe: Sendable {
         let index: LogIndex
         let began: UInt64
-        /// When the change was last requested. Its origin repeats it until it is decided.
+        /// When the change was last requested. Its origin retries it until it is decided.
         fileprivate var asked: UInt64
     }
 

@@ -23,7 +23,7 @@ struct Lifecycle: Sendable {
     private var removedSince: UInt64?
     /// The tick at which a peer first rejected this member, if no message has arrived since.
     private var rejectedSince: UInt64?
-    /// The peers that have recorded another disk for this member or its removal, and have sent no message since.
+    /// The peers that have rejected this member as removed or as having another disk, and have sent no message since.
     private var strangers: [MemberID] = []
     /// The tick until which the member must not lead.
     private var stepsDownUntil: UInt64 = 0
@@ -54,20 +54,23 @@ struct Lifecycle: Sendable {
         removedSince.map { tick - $0 >= ticks } ?? false
     }
 
-    /// A peer rejects this member. Returns for how many ticks peers have done so without sending a message.
+    /// Records a peer's rejection of this member. Returns for how many ticks there have been rejections and no
+    /// messages.
     mutating func rejectedInSilence(at tick: UInt64) -> UInt64 {
         let since = rejectedSince ?? tick
         rejectedSince = since
         return tick - since
     }
 
-    /// No member sends anything to a copy, so this process is the member.
+    /// Clears the rejections. Peers send nothing to a process that runs on a copied directory, so this process is the
+    /// real member.
     mutating func receivedMessage(from peer: MemberID) {
         rejectedSince = nil
         if !strangers.isEmpty { strangers.removeAll { $0 == peer } }
     }
 
-    /// Returns all peers that do so.
+    /// Records that a peer rejected this member as removed or as having another disk. Returns all peers that have done
+    /// so.
     mutating func rejectedAsStranger(by peer: MemberID) -> [MemberID] {
         if !strangers.contains(peer) { strangers.append(peer) }
         return strangers

@@ -59,7 +59,7 @@ extension ReplicaNode {
         invariant(raft.facts.vote != nil, "a member gives no vote in the term in which it was recognised")
     }
 
-    /// Recognises a new member if possible, and has any registered member recorded.
+    /// Recognises a new member if possible, and proposes the sender's registration.
     mutating func take(_ registration: MemberRegistration, from sender: Sender, _ effects: inout Effects) {
         let attributes = registration.attributes
         guard attributes.id == sender.member.rawValue, attributes.incarnation == sender.incarnation else { return }
@@ -112,7 +112,7 @@ extension ReplicaNode {
         }
     }
 
-    /// Has the current incarnation of this member recorded.
+    /// Makes sure that the log records this member's current incarnation.
     mutating func keepRecorded(_ effects: inout Effects) {
         guard isAdmitted, mode == .serving, state.members[id.rawValue] != attributes, let leader = reachableLeader
         else { return }

@@ -128,7 +128,8 @@ extension ReplicaNode {
         verifyIfDue(&effects)
     }
 
-    /// The facts that several values of a leader share. Checked with the housekeeping, not in every step.
+    /// Checks the invariants between a leader's separate pieces of state. Runs with the housekeeping, not in every
+    /// step.
     private func checkLeadership() {
         guard raft.facts.isLeader else { return invariant(leadership == nil, "only the leader has a leadership") }
         invariant(leadership?.term == raft.term, "a leadership is of the current term")
@@ -157,7 +158,8 @@ extension ReplicaNode {
                     }
                     continue
                 }
-                // Before the step for a message that ends the sender's term, after it for one that starts the term.
+                // Observe the stamp before the step, for a message that ends the sender's term, and again after the
+                // step, for one that starts the term.
                 observe(message, from: sender)
                 consensus(.received(message, from: sender), &effects)
                 observe(message, from: sender)
@@ -200,7 +202,7 @@ extension ReplicaNode {
             clock.follow(at: now)
             snapshots.isWanted = false
         }
-        // They were found under another leader.
+        // These conditions were detected under the previous leader.
         health.isWriteOutage = false
         if health.impairment == .unheardByLeader { health.impairment = nil }
         failLostWaiters(&effects)

@@ -28,10 +28,11 @@ extension ReplicaNode {
         }
     }
 
-    /// A member whose state lacks its own start has not caught up, and knows neither the level nor the other members.
+    /// Whether the applied state lacks this process's registration. The member then has not caught up, and knows
+    /// neither the level nor the other members.
     private var isCatchingUp: Bool { state.members[id.rawValue] != attributes }
 
-    /// Members are recorded soon after a leader is elected.
+    /// Whether the leader was elected too recently to have recorded all members.
     private var isLeaderNew: Bool { levelRequests.isLeaderNew(at: ticks, electionTicks: options.electionTicks) }
 
     /// The level that the cluster gets without a request. A new cluster has no older release to go back to.
@@ -54,7 +55,8 @@ extension ReplicaNode {
         let levels = members.compactMap { state.members[$0.rawValue]?.featureLevel }
         guard levels.count < members.count else { return levels.min() }
         guard isBelowFloor, !isLeaderNew else { return nil }
-        // Only a new cluster has no release to go back to, and nobody who would finish an upgrade.
+        // Only a new cluster may exceed the floor here: it has no release to go back to, and no operator would finish
+        // an upgrade.
         return levels.min().map { state.featureLevel == Command.firstFeatureLevel ? $0 : min($0, CommandSet.floor) }
     }
 

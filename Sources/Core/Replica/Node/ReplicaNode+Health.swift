@@ -2,7 +2,8 @@ internal import Coordination
 internal import Determinism
 public import Raft
 
-/// Members exchange ``HealthReport``s. From them each knows whether it is sick, and the leader whether another voter should lead.
+/// Members exchange ``HealthReport``s. From them each member determines whether it is impaired, and the leader whether
+/// another voter should lead.
 extension ReplicaNode {
     /// Why clients should prefer other members; nil if there is no reason.
     @inline(__always)
@@ -12,13 +13,15 @@ extension ReplicaNode {
 
     /// Whether the others have committed entries that this member cannot store, because its disk is full or hangs.
     ///
-    /// One that only lags still makes progress, and may be all that its clients have.
+    /// A member that only lags does not count: it still makes progress, and may be the only one that its clients can
+    /// reach.
     @inline(__always)
     public var isLeftBehind: Bool {
         (health.isStuck || isDiskFull && raft.commitIndex > appliedIndex) && !raft.facts.isLeader
     }
 
-    /// What is slow at this member: compared with another voter, or a flush that takes a quarter of an election timeout, as it may on all.
+    /// Whether this member's disk or network is slow compared with another voter's. A flush that takes a quarter of an
+    /// election timeout also counts, even if all members are that slow.
     public var slowness: Impairment? {
         guard !isDiskFull else { return nil }
         switch health.impairment {
@@ -49,7 +52,7 @@ extension ReplicaNode {
         if let move = report.move, move.from == member { health.announce(move, at: now) }
     }
 
-    /// Call this in each tick. It goes by the clock, because a slow member misses ticks.
+    /// Call this in each tick. It measures time by the clock, because a slow member misses ticks.
     @inline(__always)
     mutating func keepHealth(_ effects: inout Effects) {
         guard options.reportsHealth, isAdmitted else { return }
@@ -117,7 +120,8 @@ extension ReplicaNode {
         // No write waits for a learner, and its clients have chosen it for being near to them.
         if !raft.configuration.isVoter(id) { own.roundTripMicroseconds = 0 }
         let isSlow = ranking.isSlow(own)
-        // A slow disk is the cause of a lag, but a stalled one serves nothing.
+        // Report a slow disk rather than the lag that it causes. But a member with a stalled disk serves nothing, so it
+        // counts as behind.
         if health.monitor.isBehind || isSetBack, !isSlow || health.monitor.isStalled(own) { return .behind }
         guard isSlow else { return nil }
         return own.flushMicroseconds >= own.roundTripMicroseconds
@@ -125,7 +129,8 @@ extension ReplicaNode {
             : .slowNetwork(roundTrip: .microseconds(own.roundTripMicroseconds))
     }
 
-    /// A leader keeps its quorum by heartbeats, to which members with a full disk respond too.
+    /// Whether too few voters can store entries. The leader would not notice, because members with a full disk still
+    /// respond to heartbeats.
     private var lacksWriteQuorum: Bool {
         let voters = raft.configuration.voters
         guard !voters.allSatisfy(mayAcknowledgeWrites) else { return false }
@@ -136,13 +141,13 @@ extension ReplicaNode {
         return able <= voters.count / 2
     }
 
-    /// Whether this leader keeps its place although its disk is full. An election needs a quorum that can store its votes.
-    /// Without one the cluster would have no leader, and serve no reads either.
+    /// Whether this leader keeps its leadership although its disk is full. An election needs a quorum that can store
+    /// its votes. Without one the cluster would have no leader, and serve no reads either.
     var leadsWithFullDisk: Bool { isDiskFull && raft.facts.isLeader && lacksWriteQuorum }
 
     // MARK: Transfers
 
-    /// Tells the core where its own transfers go.
+    /// Sets the target of the leadership transfers that the consensus core starts by itself.
     private mutating func chooseSuccessor() {
         raft.succession = Succession()
         guard options.reportsHealth, raft.facts.isLeader else { return }

@@ -68,8 +68,9 @@ extension ReplicaNode {
     /// Whether a committed entry of this member's own log records its disk.
     private var hasOwnRecord: Bool { state.members.incarnation(of: id.rawValue)?.storeID == storeID }
 
-    /// The peer belongs to another cluster with the same ID: both were started with the same flags, or restored from the same file.
-    /// One member that is left over must not stop a cluster, so it takes a majority.
+    /// Stops this member if most voters belong to another cluster with the same ID: both clusters were started with the
+    /// same flags, or restored from the same file. A majority is required, so that one leftover member cannot stop a
+    /// cluster.
     private mutating func stopIfOutnumbered(by peer: MemberID, _ effects: inout Effects) {
         let configuration = raft.configuration
         let (strangers, voters) = (
@@ -82,7 +83,8 @@ extension ReplicaNode {
         }
     }
 
-    /// One peer may be left over from a cluster with the same ID. Its word counts when most others agree, or when no member sends anything.
+    /// Leaves the cluster after a peer has reported this member's removal. That peer may be left over from a cluster
+    /// with the same ID, so most other voters must agree, or no member must be sending anything.
     private mutating func leaveIfConfirmed(by peer: MemberID, _ effects: inout Effects) {
         let configuration = raft.configuration
         let agreeing = lifecycle.rejectedAsStranger(by: peer).count(where: configuration.isVoter)

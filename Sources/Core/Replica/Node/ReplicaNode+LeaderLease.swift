@@ -90,7 +90,8 @@ extension ReplicaNode {
         raft.lease.voteHoldTicks = longest == 0 ? 0 : Int(clamping: ticks) + 2
     }
 
-    /// Has this member's pledge recorded. On a leader, starts counting rounds once all voters have pledged.
+    /// Makes sure that the log records this member's pledge. On a leader, starts counting rounds once all voters have
+    /// pledged.
     mutating func keepPledge(_ effects: inout Effects) {
         holdVote()
         if raft.facts.isLeader, !raft.lease.numbersHeartbeats, pledgedByVoters != nil {

@@ -21,7 +21,8 @@ extension ReplicaNode {
             if !due.isEmpty, MutationChoice.mutation == .expiresLeasesOfEarlierLeader { endLeftOver(due, &effects) }
         #endif
         guard mayEndByTime else { return }
-        // That alarm stops the writes before a move. An expiry after the backup would take a revision that the new cluster uses again.
+        // An operator raises the CORRUPT alarm of all members to stop writes before a move to another cluster. An
+        // expiry after the backup would take a revision that the new cluster uses again.
         if !due.isEmpty, !leaseWatch.isUnderway, !state.alarms.isCorrupt(Alarm.everyone) {
             // The state does not know these renewals yet. An expiry behind one would be judged by its own stamp, which is later than `evaluated`.
             // It has no effect unless the renewal has run out by that stamp, too.

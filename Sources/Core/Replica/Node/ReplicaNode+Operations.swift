@@ -118,9 +118,10 @@ extension ReplicaNode {
         throw .unhealthy
     }
 
-    /// Whether the tokens are valid at the end of the log. A configuration takes effect when it is appended, so no member can reject it later.
+    /// Whether the fencing tokens have been checked at the end of the log. Throws if one is stale. The leader must
+    /// check them, because a configuration takes effect when it is appended, and no member can reject it later.
     ///
-    /// Writes wait until the log is applied, and the change is asked for again.
+    /// Returns false while the log is not applied completely. Writes are then held, and the change is retried.
     private mutating func areChecked(_ fences: [Fence]) throws(MembershipError) -> Bool {
         guard !fences.isEmpty else { return true }
         #if Mutations

@@ -2,7 +2,8 @@ internal import Coordination
 internal import Raft
 internal import Storage
 
-/// Replaces the member's files, so that they have nothing that the state no longer has. `Storage` decides which snapshots that takes.
+/// Rewrites the member's log and snapshot files, so that they no longer contain deleted data. `Storage` decides which
+/// snapshots that needs.
 extension ReplicaNode {
     /// The entry that this member has requested, so that the next snapshot of a rewrite has another index.
     struct RequestedEntry: Sendable {
@@ -15,11 +16,12 @@ extension ReplicaNode {
 
     mutating func beginRewrite(_ effects: inout Effects) {
         guard !isRewritingFiles else { return }
-        // The first commands of an unfinished entry show in the state already.
+        // The state already includes the first commands of an unfinished entry.
         record(storage.step(.rewrite(isApplyUnfinished ? appliedIndex.next : appliedIndex)), &effects)
     }
 
-    /// An idle log lacks the entry that the next snapshot needs. A request that is lost is repeated after an election timeout.
+    /// Requests an entry if an idle log lacks the one that the next snapshot needs. A lost request is retried after an
+    /// election timeout.
     mutating func extendLogForRewrite(_ effects: inout Effects) {
         guard let wanted = storage.rewriteIndex, raft.lastIndex < wanted, mode == .serving, let leader = reachableLeader
         else { return }

@@ -17,7 +17,8 @@ extension ReplicaNode {
         beginSnapshot(&effects)
     }
 
-    /// Whether a member still receives a snapshot that would be deleted if a new one were taken. That waits, but not without a bound for the log.
+    /// Whether a member is still receiving a snapshot that would be deleted if a new one were taken. The new snapshot
+    /// is then delayed, but only until the log reaches a limit.
     @inline(__always)
     private var isSendingOldest: Bool {
         guard raft.facts.isLeader, let latest = snapshots.latest else { return false }
@@ -39,7 +40,7 @@ extension ReplicaNode {
 
     /// Whether the current snapshot has another piece to encode, and the disk has kept up with the previous ones.
     ///
-    /// A mutating function that changes nothing: a getter would get a copy of the log, and every step calls this.
+    /// It changes nothing, and is `mutating` only to avoid a copy of the log in every step.
     mutating func maySnapshotGoOn() -> Bool {
         guard let writing = snapshots.writing else { return false }
         return mode != .closing && writing.value.encoder != nil

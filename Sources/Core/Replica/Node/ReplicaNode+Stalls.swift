@@ -10,7 +10,7 @@ extension ReplicaNode {
     @inline(__always)
     var isCommitStalled: Bool { leadership?.isStalled == true }
 
-    /// Whether this member leads, and lets writes wait.
+    /// Whether this member is the leader, and holds writes instead of appending them.
     var holdsWrites: Bool { isCommitStalled || ticks < leadership?.holdsWritesUntil ?? 0 }
 
     mutating func followCommits(_ effects: inout Effects) {

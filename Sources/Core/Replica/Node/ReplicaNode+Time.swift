@@ -6,18 +6,20 @@ extension ReplicaNode {
     /// Maximum interval between two stamps in the log while anything has a deadline, in nanoseconds.
     static let stampInterval = ClusterClock.leadMax / 2
 
-    /// Cluster time in nanoseconds: that of the leader, as far as this member has heard from it. Never earlier than the last applied entry.
+    /// Cluster time in nanoseconds: the leader's time, as last received by this member. Never earlier than the last
+    /// applied entry.
     ///
-    /// It is for ages and remaining times. Whether something has ended goes by the time of the last applied entry.
+    /// Use it for ages and remaining times. To decide whether something has ended, use the time of the last applied
+    /// entry.
     public func clusterTime(at now: Instant) -> UInt64 { max(state.time, clock.reading(at: now).nanoseconds) }
 
-    /// Call this at the end of each step.
+    /// Limits how far cluster time may get ahead of the log. Call this at the end of each step.
     @inline(__always)
     mutating func boundClock() {
         clock.bound(applied: state.time, isIdle: !state.hasDeadlines && appliedIndex == raft.lastIndex, at: now)
     }
 
-    /// Whether this member leads, and can log what the time has ended.
+    /// Whether this member is the leader, and can now log the expiry of leases and deadlines.
     var mayEndByTime: Bool {
         raft.facts.isLeader && raft.mayServeReads && raft.transferTarget == nil && mode != .closing && !isDiskFull
             && !isCommitStalled
@@ -30,7 +32,7 @@ extension ReplicaNode {
         // All members do this, so the next leader has already checked what is due.
         let due = state.deadlinesDue(by: time)
         guard mayEndByTime else { return }
-        // That alarm stops the writes before a move.
+        // An operator raises the CORRUPT alarm of all members to stop writes before a move to another cluster.
         if state.allows(.deadlines), !state.alarms.isCorrupt(Alarm.everyone) {
             for deadline in due {
                 _ = proposeOwn(.registry(.deadline(.due(deadline)), nil), &effects)

@@ -15,7 +15,8 @@ extension ReplicaNode {
 
     /// A new leader calls this before it appends any request: after a restore, the entry raises the revision.
     ///
-    /// - Parameter beforeWrites: whether writes come next. They need their date also while cluster time stands still.
+    /// - Parameter beforeWrites: whether writes come next. They need a correct time of day even while cluster time
+    ///   stands still.
     mutating func keepTimeOfDay(beforeWrites: Bool = false, _ effects: inout Effects) {
         guard raft.facts.isLeader, mode == .serving, let wall = wallClock, knowsTimeOfDay else { return }
         let epoch = now.nanoseconds &+ wall.offset &- clock.reading(at: now).nanoseconds
@@ -29,7 +30,8 @@ extension ReplicaNode {
         if appendOwn(command.encode(), &effects) != nil { leadership?.loggedEpoch = epoch }
     }
 
-    /// Whether every member knows the entry. A member that has just started may lead before it has applied the entry that shows it.
+    /// Whether every member supports the ``Coordination/TimeOfDay`` entry. A member that has just started may become
+    /// leader before it has applied the raise of the feature level, so unapplied entries count too.
     private var knowsTimeOfDay: Bool {
         !isBelowFloor
             || raft.unappliedEntries.contains { entry in

@@ -44,7 +44,7 @@ public struct ReplicaNode: Sendable {
     var pledges: VotePledges
     /// The comparison of this member's state with the others'.
     var checkpoints = CorruptionCheck()
-    /// The schedule for reading the stored data again.
+    /// The schedule for scrubbing the stored data.
     var scrub = ScrubSchedule()
     var entryForRewrite: RequestedEntry?
     /// The recovery of lost log entries, while some are missing.
@@ -188,7 +188,7 @@ public struct ReplicaNode: Sendable {
     @inline(__always)
     var isApplyUnfinished: Bool { applying.isFirstUnfinished }
 
-    /// Bytes that were read again since the start to find corruption.
+    /// Bytes that the scrub has read since the start.
     public var bytesReread: UInt64 { scrub.bytesRead }
 
     /// Number of requests without a response.

@@ -1,4 +1,4 @@
-/// Spreads the reading of all stored data evenly over the configured time.
+/// Spreads the scrub of all stored data evenly over the configured time.
 struct ScrubSchedule: Sendable {
     private(set) var nextTick: UInt64 = 0
     private(set) var isUnderWay = false

@@ -14,9 +14,9 @@ struct SnapshotWork: Sendable {
     /// Entries and bytes applied since the latest snapshot was started. Each command of a batch counts as an entry.
     private(set) var entriesSince: UInt64 = 0
     private(set) var bytesSince: UInt64 = 0
-    /// What their commands have taken from the budgets of steps.
+    /// The apply budget that the commands of those entries have used.
     var workSince: UInt64 = 0
-    /// What the disk has room for: a snapshot, and the log between two of them.
+    /// The maximum size of a snapshot that the disk has room for.
     private(set) var stateBytesMax: Int?
     private var logBytesMaxOnDisk = UInt64.max
     /// Whether the consensus core waits for a snapshot to send.
@@ -99,7 +99,8 @@ struct SnapshotWork: Sendable {
     /// This many times the required bytes are sufficient, whatever the number of entries.
     private static let bytesStretch: UInt64 = 4
 
-    /// A snapshot that replaces a damaged one at the same index gets its format, and so its bytes: a follower may have a part of them.
+    /// Starts encoding a snapshot. One that replaces a damaged snapshot at the same index gets the same format, and so
+    /// the same bytes, because a follower may have received a part of them.
     mutating func began(_ metadata: SnapshotMetadata, of state: CoordinationState) {
         invariant(restoring == nil, "no snapshot is taken of a state that is being replaced")
         invariant(metadata.index.position == state.appliedIndex, "a snapshot has the state of its index")

@@ -23,7 +23,7 @@ public struct ForwardError: Hashable, Sendable {
     public var term: Term
     /// The incarnationID of the origin that sent them.
     public var incarnationID: UInt64
-    /// Those in the headers of the entries.
+    /// The sequence numbers in the headers of the rejected entries.
     public var sequences: [UInt64]
 
     public init(term: Term, incarnationID: UInt64, sequences: [UInt64]) {

@@ -1,7 +1,8 @@
 internal import Bytes
 public import Raft
 
-/// What each member tells all others about itself, four times in an election timeout. It is not logged, and no safety depends on it.
+/// What each member reports about itself to all others, four times per election timeout. It is not logged, and safety
+/// does not depend on it.
 public struct HealthReport: Hashable, Sendable {
     /// See ``Options/leaderPriority``.
     public var priority: UInt16 = 1
@@ -13,16 +14,17 @@ public struct HealthReport: Hashable, Sendable {
     public var isWriteOutage = false
     /// How long its log entries have lately taken to become durable.
     public var flushMicroseconds: UInt32 = 0
-    /// The longest of those times. A member counts as better than another only by this one, so that luck moves nothing.
+    /// The longest recent flush. A member counts as better than another only by this value, so that a few lucky flushes
+    /// cause no transfer.
     public var worstFlushMicroseconds: UInt32 = 0
     /// The round trip to the nearest voters that make a quorum with it.
     public var roundTripMicroseconds: UInt32 = 0
     public var commit = LogIndex.zero
     /// The members from which reports arrive.
     public var heard: [MemberID] = []
-    /// Those whose reports have not stopped lately.
+    /// The members whose reports have arrived without a recent interruption.
     public var trusted: [MemberID] = []
-    /// The voters among these that trust the sender too.
+    /// The voters among `trusted` that also list the sender as trusted.
     public var reached: [MemberID] = []
     /// The sender's clock in microseconds. `echo` is that of the receiver's last report, plus the time since its arrival; 0 without one.
     public var sentAt: UInt64 = 0
@@ -32,7 +34,7 @@ public struct HealthReport: Hashable, Sendable {
 
     public init() {}
 
-    /// What a write costs if this member leads.
+    /// The latency of a write if this member is the leader.
     var latencyMicroseconds: UInt64 { UInt64(flushMicroseconds) + UInt64(roundTripMicroseconds) }
     var worstLatencyMicroseconds: UInt64 { UInt64(worstFlushMicroseconds) + UInt64(roundTripMicroseconds) }
     var isEligible: Bool { mayLead && acknowledgesWrites }

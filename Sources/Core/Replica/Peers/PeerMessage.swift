@@ -14,7 +14,7 @@ public enum PeerMessage: Sendable, Equatable {
     case knownState(KnownStateReport)
     case repairRequest(RepairRequest)
     case repairReply(RepairReply)
-    /// Only for peers that know it. Others would log a warning each time.
+    /// Sent only to peers that support it. Others would log a warning each time.
     case health(HealthReport)
 
     /// The first byte of the encoded message.

@@ -6,7 +6,7 @@ struct HealthMonitor: Sendable {
     private struct Peer: Sendable {
         var report: HealthReport
         var receivedAt: Instant
-        /// The last ones, in microseconds.
+        /// The latest round-trip times, in microseconds.
         var roundTrips: [UInt64] = []
 
         /// The median, so that a busy moment does not count, and retransmissions do.
@@ -14,10 +14,11 @@ struct HealthMonitor: Sendable {
     }
 
     private static let roundTripsKept = 8
-    /// For how many election timeouts a link does not count after it has failed. One that loses packets would otherwise come and go.
+    /// For how many election timeouts a link does not count after it has failed. A link that loses packets would
+    /// otherwise flap.
     private static let distrustTimeouts = 10
 
-    /// The election timeout. For so long a report is valid.
+    /// The election timeout, which is also how long a report stays valid.
     let election: Duration
     private var peers: [MemberID: Peer] = [:]
     private var distrustedUntil: [MemberID: Instant] = [:]
@@ -67,7 +68,7 @@ struct HealthMonitor: Sendable {
         peers[member] = peer
     }
 
-    /// For a member whose process has ended. That says nothing about the link.
+    /// Drops what is known about a member whose process has ended. That is no failure of the link.
     mutating func forget(_ member: MemberID) { (peers[member], distrustedUntil[member]) = (nil, nil) }
 
     mutating func forgetOldReports(at now: Instant) {
@@ -96,7 +97,8 @@ struct HealthMonitor: Sendable {
 
     // MARK: Lag
 
-    /// The member stays behind until it reaches a commit index within an election timeout again.
+    /// Updates whether this member is behind. It stays behind until it applies a commit index of the leader within an
+    /// election timeout again.
     mutating func follow(applied: LogIndex, leaderCommit: LogIndex?, at now: Instant) {
         if let (index, since) = goal {
             let isLate = since + election <= now

@@ -6,14 +6,14 @@ struct HealthState: Sendable {
     var monitor: HealthMonitor
     var placement: LeaderPlacement
     var nextReportAt = Instant(nanoseconds: 0)
-    /// As of the last round of reports.
+    /// This member's impairment as of the last round of reports.
     var impairment: Impairment?
     var isWriteOutage = false
-    /// It lags, and waits for a flush that has taken an election timeout.
+    /// Whether this member lags, and waits for a flush that has taken an election timeout.
     var isStuck = false
-    /// The latest transfer that this member has begun or was told of, until it succeeds or is too old.
+    /// The latest transfer that this member has begun or that a peer has reported, until it succeeds or is too old.
     var announced: (move: LeaderMove, until: Instant)?
-    /// The last one that has succeeded.
+    /// The last transfer that has succeeded.
     var lastMove: LeaderMove?
 
     init(election: Duration) {

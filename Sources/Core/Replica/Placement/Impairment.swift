@@ -1,7 +1,7 @@
 /// Why clients are better served by another member than by this running one.
 public enum Impairment: Hashable, Sendable {
     case noLeader
-    /// Messages of the leader arrive, but not those to it.
+    /// The leader's messages arrive, but this member's messages do not reach the leader.
     case unheardByLeader
     case diskFull
     /// It has not applied what the leader had committed an election timeout ago.

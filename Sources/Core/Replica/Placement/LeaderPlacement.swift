@@ -14,14 +14,14 @@ struct LeaderPlacement: Sendable {
         var failures = 0
     }
 
-    /// How long a leader must be unhealthy before it leaves, and its target healthy.
+    /// How long a leader must be unhealthy, and the target healthy, before a transfer.
     private static let unhealthyTimeouts = 2
     /// How long a member with a higher priority must be healthy.
     private static let priorityTimeouts = 30
     /// How long a member that has failed must be healthy, at first.
     private static let recoveryTimeouts = 10
     private static let doublingsMax = 6
-    /// After this time of health, failures are forgotten.
+    /// After a member has been healthy for this long, its failures no longer count.
     private static let forgivingTimeouts = 3_600
     /// For this long after an operator has chosen a leader, priorities do not move it.
     static let requestedFor = Duration.seconds(600)
@@ -31,7 +31,8 @@ struct LeaderPlacement: Sendable {
     private var lastLeader: MemberID?
     /// Since when the leader has been unhealthy.
     private var unhealthySince: Instant?
-    /// Moments of health that are shorter than an election timeout do not end that time.
+    /// The last time at which the leader was unhealthy. Healthy periods shorter than an election timeout do not reset
+    /// `unhealthySince`.
     private var lastUnhealthy = Instant(nanoseconds: 0)
     private var requested: (term: Term, until: Instant)?
 
@@ -59,13 +60,14 @@ struct LeaderPlacement: Sendable {
         }
     }
 
-    /// A transfer stops writes, so one that has failed is not repeated soon.
+    /// Delays the next transfer to this member, because each attempt stops writes.
     mutating func transferFailed(to member: MemberID) {
         histories[member]?.healthySince = nil
         histories[member]?.failures += 1
     }
 
-    /// The old leader has failed if it says so, even if its reports looked healthy here.
+    /// Counts a transfer because of slowness or missing links as a failure of the old leader, even if its reports
+    /// looked healthy here.
     mutating func moved(_ move: LeaderMove, at now: Instant) {
         guard lastLeader == move.from, [.slowDisk, .slowNetwork, .missingLinks].contains(move.reason) else { return }
         unhealthySince = unhealthySince ?? now

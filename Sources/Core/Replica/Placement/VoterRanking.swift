@@ -9,10 +9,10 @@ struct VoterRanking {
     /// A member is slow if a write takes this many times as long there as at the best one.
     static let slowFactor: UInt64 = 5
 
-    /// Of the voters whose reports arrive, and of this member if it votes.
+    /// The reports of the voters from which reports arrive, and this member's own if it is a voter.
     let reports: [MemberID: HealthReport]
     private let slowAboveMicroseconds: UInt64
-    /// The most voters that a member reaches which could lead well.
+    /// The highest number of voters reached by any member that would be a good leader.
     private let reachMax: Int
 
     init(_ reports: [MemberID: HealthReport], election: Duration) {

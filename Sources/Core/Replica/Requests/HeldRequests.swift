@@ -49,7 +49,8 @@ extension Request {
         }
     }
 
-    /// A copy whose command has its own array. A shared one keeps the commands of requests that have ended, which no limit counts.
+    /// A copy whose command has its own array. A shared array would keep the commands of finished requests in memory,
+    /// and no limit counts those.
     var unshared: Request {
         guard case .write(let command) = operation, command.count < Self.sharedCommandBytesMax else { return self }
         var copy = self

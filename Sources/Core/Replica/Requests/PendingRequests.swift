@@ -64,7 +64,7 @@ struct PendingRequests: Sendable {
         return rejected.compactMap(\.retry)
     }
 
-    /// Gives the commands that have waited since the last call arrays of their own.
+    /// Copies each command that has waited since the last call into an array of its own.
     mutating func unshareCommands() { writes.unshare(before: nextSequence) }
 
     // MARK: Membership changes

@@ -28,7 +28,7 @@ struct PendingWrites: Sendable {
         return waiter
     }
 
-    /// Gives the commands that have waited since the last call arrays of their own.
+    /// Copies each command that has waited since the last call into an array of its own.
     mutating func unshare(before next: UInt64) {
         defer { recent = recent.upperBound..<next }
         guard commandBytes > 0 else { return }

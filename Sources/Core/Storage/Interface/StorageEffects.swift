@@ -36,7 +36,7 @@ public enum StorageEvent: Sendable, Equatable {
     case snapshotRead(SnapshotRequestID, offset: Int, bytes: [UInt8], isLast: Bool)
     /// The snapshot could not be read; nil if there is no such snapshot or offset.
     case snapshotNotRead(SnapshotRequestID, StorageError?)
-    /// A piece of the stored data was read again. `isLast`: this completes the round.
+    /// The scrub has read a piece of the stored data. `isLast`: this completes the round.
     case reread(bytes: Int, isLast: Bool)
     /// Durable data can no longer be read. Nothing is lost while the log is in use: see ``DurableLog/repairIndex``.
     case damageFound(StoredDamage)

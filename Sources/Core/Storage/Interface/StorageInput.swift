@@ -23,8 +23,8 @@ public enum StorageInput: Sendable, Equatable {
     /// Requests payload bytes of a stored snapshot, at most `bytesMax` and at most one chunk. ``StorageEvent/snapshotRead(_:offset:bytes:isLast:)``
     /// or ``StorageEvent/snapshotNotRead(_:_:)`` follows.
     case readSnapshot(SnapshotRequestID, index: LogIndex, offset: Int, bytesMax: Int)
-    /// Reads the next piece of the stored data again, unless a piece is being read. A round covers the identity file,
-    /// all durable records and the snapshots; then the next round starts. ``StorageEvent/reread(bytes:isLast:)`` follows.
+    /// Scrubs the next piece of the stored data, unless a piece is being read. A round covers the identity file, all
+    /// durable records and the snapshots; then the next round starts. ``StorageEvent/reread(bytes:isLast:)`` follows.
     case verify
     /// Replaces all files that may have bytes from before this durable entry. The caller takes the snapshots that ``DurableLog/rewriteIndex``
     /// asks for. ``StorageEvent/rewritten(_:)`` or ``StorageEvent/rewriteFailed(_:)`` follows. Only one at a time.

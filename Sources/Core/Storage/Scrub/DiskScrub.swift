@@ -1,4 +1,4 @@
-/// The progress of reading stored data again.
+/// The progress of the scrub, which re-reads stored data to find corruption.
 ///
 ///     identity ──► segments, oldest first ──► snapshots, oldest first ──► repeat
 struct DiskScrub: Sendable {

@@ -14,7 +14,7 @@ struct Rewrite: Sendable {
         case waitingForSpare
         /// It is filled with zeros, because a recycled one still has its old records.
         case clearingSpare
-        /// The log moves to it.
+        /// The log continues in the spare segment.
         case leaving
         /// New snapshots replace the old ones, and cover the old segments.
         case covering
@@ -94,7 +94,8 @@ extension DurableLog {
     }
 
     private mutating func finishIfCovered(_ current: Rewrite, _ effects: inout StorageEffects) {
-        // A transfer that the leader has given up leaves its file. The leader waits for the result of a chunk that is being written.
+        // A snapshot transfer that the leader has abandoned leaves its file. Delete it, unless a chunk is being
+        // written: the leader waits for that result.
         if let writer = incomingWriter, writer.metadata.index.position < current.index {
             guard writer.unwritten == 0, !writer.isFinished else { return }
             abandonSnapshot(.incoming, &effects)

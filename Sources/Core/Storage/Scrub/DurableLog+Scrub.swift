@@ -1,8 +1,8 @@
 internal import Bytes
 internal import Raft
 
-// Damage stays undetected until the data is read. A start would find it, perhaps on two members at once. So stored data is read again while the log
-// is in use and the same content is still in memory.
+// Damage stays undetected until the data is read. A start would find it, perhaps on two members at once. So stored data
+// is scrubbed while the log is in use and the same content is still in memory.
 extension DurableLog {
     /// Maximum number of pieces that a round reads. Each file has at least one, the identity file included.
     public var storedPieces: Int {
