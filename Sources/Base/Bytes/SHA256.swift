@@ -8,9 +8,9 @@ public struct SHA256: Sendable {
     /// All input while it is short, and then the bytes of the last, incomplete block.
     private var pending: [UInt8] = []
     private var byteCount: UInt64 = 0
-    /// If it is set, it has all input.
+    /// Once it is set, all input goes to OpenSSL.
     private var openSSL: OpenSSLHash?
-    /// Tests clear it.
+    /// Tests set it to false.
     package var mayUseOpenSSL = true
 
     private static let blockBytes = 64

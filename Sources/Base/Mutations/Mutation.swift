@@ -80,7 +80,7 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case changesMembershipBeforeFirstCommit = 148
     case overlapsMembershipChanges = 149
 
-    // Not in the list: this project's own, from 201 on. Watches.
+    // Mutations from 201 on are specific to Holdfast. Watches.
     case sweepsUndeliveredVersions = 201
     case reportsProgressOfUnsyncedWatcher = 202
     case continuesWatchAcrossSnapshotGap = 203

@@ -57,8 +57,9 @@ extension UnicodeText {
         return Self(points).utf8
     }
 
-    /// By their folded code points. The tables have the pairs, and the standard library only tells capitals from other variants,
-    /// such as the long s. Unicode never changes that for assigned characters.
+    /// The letters whose capital has another skeleton, by their folded code points. The tables have the pairs, and the
+    /// standard library only tells capitals from other variants, such as the long s. Unicode never changes that for
+    /// assigned characters.
     private static let letters: [UInt32: Letter] = {
         var letters: [UInt32: Letter] = [:]
         for point in UInt32(0)..<0x20000 where point.properties.nfkc_casefold != 0 {

@@ -37,7 +37,7 @@ public final class AgeReader {
         let start = try source(Self.firstReadBytes, 0)
         guard Self.isEncrypted(start) else { return }
         do { try readHeader(start, identities, fileKey) } catch let error as AgeError { throw error.about(path) }
-        // Only the last chunk proves the size.
+        // Decrypt the last chunk now: only it proves that the file is not truncated.
         _ = try chunk((payload?.chunks ?? 1) - 1)
     }
 

@@ -7,7 +7,7 @@ public final class AgeWriter {
     private let file: File
     private var fileKey: [UInt8]?
     private var cipher: PayloadCipher?
-    /// A full chunk waits too, because it may be the last.
+    /// Plain bytes that are not written yet. Even a full chunk waits here, because it may be the last.
     private var pending: [UInt8] = []
     private var chunks = 0
     /// The length of the file so far.

@@ -19,9 +19,9 @@ enum Primitives {
         return key
     }
 
-    /// Nil for a point of low order, with which everybody knows the result.
+    /// Nil for a point of low order, for which the shared secret is publicly known.
     static func x25519(_ secret: [UInt8], _ point: [UInt8]) throws(AgeError) -> [UInt8]? {
-        // Every key of a file comes from here, so the other functions find the library loaded.
+        // Every key of a file is computed here first, so the other functions can rely on the library being loaded.
         if let reason = copenssl_load() { throw AgeError(String(cString: reason)) }
         var result = zeros(keyBytes)
         guard secret.count == keyBytes, point.count == keyBytes else { return nil }

@@ -3,13 +3,14 @@ internal import Glibc
 internal import LinuxSystem
 internal import Synchronization
 
-/// The command's end of the socket of a guard. When it is destroyed, the guard kills its family and exits.
+/// The command's end of the socket to a guard process. When this object is destroyed, the guard kills the program with
+/// its descendants, and exits.
 final class Guard: Sendable {
     private static let resumeIntervalMilliseconds: Int32 = 100
 
     let pid: Int32
     let socket: Int32
-    /// The kernel may send a long request in parts.
+    /// Serializes requests, because the kernel may send a long one in parts.
     private let sending = Mutex(())
 
     /// Copies `original`, or else runs the program of this process again.
@@ -31,7 +32,8 @@ final class Guard: Sendable {
         }
     }
 
-    /// Closes `socket`, so that its other end notices a guard that fails. Returns the ID of a guard that is no copy.
+    /// Starts the guard, and closes `socket`, so that the other end notices if the guard fails. Returns the process ID
+    /// of a guard that is not a copy.
     private static func start(serving socket: Int32, copying original: Guard?) throws(SystemError) -> Int32? {
         defer { close(socket) }
         guard let original else {
@@ -54,7 +56,7 @@ final class Guard: Sendable {
         }
     }
 
-    /// Its program may stop the guard before it has responded.
+    /// Waits for the guard's response. Resumes the guard regularly, because its program may have stopped it.
     func waitForData(on socket: Int32) {
         var waiting = pollfd(fd: socket, events: Int16(POLLIN), revents: 0)
         while poll(&waiting, 1, Self.resumeIntervalMilliseconds) <= 0 { resume() }
@@ -72,7 +74,7 @@ final class Guard: Sendable {
         resume()
     }
 
-    /// A program can stop its parent.
+    /// Sends SIGCONT to the guard, because a program can stop its parent.
     private func resume() { kill(pid, SIGCONT) }
 
     /// Waits until a child of this process has ended.

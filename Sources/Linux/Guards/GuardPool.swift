@@ -7,7 +7,7 @@ internal import Synchronization
 package final class GuardPool: Sendable {
     package static let shared = GuardPool()
 
-    /// Further guards exit with their families.
+    /// The maximum number of idle guards. Further ones exit when their program's family has ended.
     private static let idleMax = 16
     /// The pause between two attempts to kill the family of a guard that was killed.
     private static let killIntervalMilliseconds: Int32 = 10
@@ -15,20 +15,21 @@ package final class GuardPool: Sendable {
     private struct Run {
         let program: GuardedProgram
         let parent: Guard
-        /// A guard that has shared the group of this process has left its session since.
+        /// False for a guard that shared this process's group: it has left the session since.
         let isReusable: Bool
     }
 
     private struct Guards {
         var idle: [Guard] = []
-        /// Those that are exiting, until they are reaped.
+        /// The guards that are exiting, until they are reaped.
         var leaving: Set<Int32> = []
-        /// By their sockets.
+        /// The running programs, by the sockets of their guards.
         var runs: [Int32: Run] = [:]
     }
 
     private struct Children {
-        /// Those that no program has started: guards, witnesses, and the children that this process had at its start.
+        /// The children that no program has started: guards, witnesses, and the children that this process had at its
+        /// start.
         var own: Set<Int32> = []
         var reports: Reports?
     }
@@ -79,7 +80,8 @@ package final class GuardPool: Sendable {
         children.withLock { if $0.own.remove(pid) != nil { Guard.reap(pid) } }
     }
 
-    /// Returns false if there are none. One that has ended counts until it is reaped, because its children may have been missed.
+    /// Kills the orphans that this process has adopted. Returns false if there are none. One that has ended counts
+    /// until it is reaped, because its children may have been missed.
     private func killOrphans() -> Bool {
         children.withLock { children in
             guard adoptsOrphans.load(ordering: .acquiring) else { return false }
@@ -102,7 +104,7 @@ package final class GuardPool: Sendable {
                 return chosen
             } catch {
                 dismiss(chosen)
-                // An idle one may have been killed.
+                // An idle guard may have been killed, so try the next one.
                 if idle == nil { throw error }
             }
         }
@@ -123,7 +125,7 @@ package final class GuardPool: Sendable {
         }
     }
 
-    /// For a guard without a family.
+    /// Makes an idle guard exit.
     func dismiss(_ idle: Guard) {
         idle.dismiss()
         removeChild(idle.pid)
@@ -149,7 +151,7 @@ package final class GuardPool: Sendable {
     }
 
     private func receive(_ reports: Reports) {
-        // Their guards were killed.
+        // Programs whose guards were killed.
         var unguarded: [GuardedProgram] = []
         while true {
             let count = try? reports.poll.wait(milliseconds: unguarded.isEmpty ? -1 : Self.killIntervalMilliseconds)
@@ -164,7 +166,7 @@ package final class GuardPool: Sendable {
                 if let report {
                     finish(run, after: report)
                 } else {
-                    // The kernel closes the socket before it moves the children.
+                    // Wait for the guard's exit: the kernel closes its socket before it reparents its children.
                     removeChild(run.parent.pid)
                     unguarded.append(run.program)
                 }

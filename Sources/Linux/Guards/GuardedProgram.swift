@@ -68,7 +68,7 @@ package final class GuardedProgram: Sendable {
         var request = cguards_request()
         request.signal = signal.rawValue
         (request.reaches_family, request.spares_group) = (toFamily ? 1 : 0, sparingOwnGroup ? 1 : 0)
-        // It fails if the guard was killed, and then the family is killed too.
+        // Sending fails only if the guard was killed, and then the family is killed too.
         state.withLock { try? $0.parent?.send(CGUARDS_SIGNAL, request) }
     }
 

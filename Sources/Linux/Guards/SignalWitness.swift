@@ -2,9 +2,11 @@ internal import CGuards
 internal import Glibc
 package import LinuxSystem
 
-/// A process that shows which signals others have sent to a program. The kernel keeps no record of those that a program has handled.
+/// A process that shows which signals others have sent to a program. The kernel keeps no record of the signals that a
+/// program has handled.
 ///
-/// It has the program's words in its command line. So it gets what is sent to all processes of a service, and what `pkill -f` sends to the program.
+/// Its command line contains the program's arguments. So it receives what is sent to all processes of a service, and
+/// what `pkill -f` sends to the program.
 package final class SignalWitness: Sendable {
     private let pid: Int32
     private let socket: Int32
@@ -18,7 +20,8 @@ package final class SignalWitness: Sendable {
         self.socket = socket
     }
 
-    /// Those of the signals that it has been sent: it blocks all, so they stay pending. Nil if the process is gone.
+    /// Which of these signals the witness has received. It blocks all signals, so they stay pending. Nil if the process
+    /// is gone.
     package func received(of wanted: [Signal]) -> [Signal]? {
         var signals = cguards_signals()
         return cguards_read_signals(pid, &signals) == 1 ? wanted.filter { $0.isIn(signals.pending) } : nil

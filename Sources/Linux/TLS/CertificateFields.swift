@@ -1,6 +1,6 @@
 internal import COpenSSL
 
-/// What a certificate says. Nothing of it is verified.
+/// The fields of a certificate. None of them is verified.
 package struct CertificateFields: Hashable, Sendable {
     /// Such as `O=example, CN=ann`.
     package let subject: String

@@ -1,7 +1,7 @@
 internal import COpenSSL
 internal import LinuxSystem
 
-/// What a new certificate says. Keys and certificates are texts in PEM.
+/// The fields of a new certificate. Keys and certificates are texts in PEM.
 package struct CertificateRequest {
     package enum Usage {
         case authority, server, client, serverAndClient
@@ -33,7 +33,8 @@ package struct CertificateRequest {
         (self.name, self.usage, self.hosts) = (name, usage, hosts)
     }
 
-    /// Its curve is P-256, which every TLS library supports. Chrome and gRPC's C library lack P-521, which etcd uses.
+    /// Creates a key on the curve P-256, which every TLS library supports. Chrome and gRPC's C library lack P-521,
+    /// which etcd uses.
     package static func newKey() throws(TLSError) -> String {
         try TLSError.requireLibrary()
         var text = [CChar](repeating: 0, count: textBytesMax)

@@ -7,7 +7,8 @@ public final class TLSContext {
     private(set) var raw: OpaquePointer { didSet { (version, verdicts) = (version + 1, [:]) } }
     /// Counts the loads of the files.
     private(set) var version = 0
-    /// Whether this version accepts the chains of earlier connections. Many connections have the same one.
+    /// Caches whether the loaded version accepts the chains of earlier connections. Many connections have the same
+    /// chain.
     private var verdicts: [String: Bool] = [:]
     /// Identifies the loaded versions of the files.
     private var stamps: [FileStamp]
@@ -35,8 +36,8 @@ public final class TLSContext {
 
     deinit { copenssl_context_free(raw) }
 
-    /// Loads the files again if they have changed, and returns whether they have. New connections use the new files, and ``PeerCertificate/isStillTrusted()``. If they are invalid, the old
-    /// ones stay in use.
+    /// Loads the files again if they have changed, and returns whether they have. New connections and
+    /// ``PeerCertificate/isStillTrusted()`` use the new files. If those are invalid, the old ones stay in use.
     @_optimize(none)
     public func refresh() throws(TLSError) -> Bool {
         // A missing file is reported by the attempt to load it.
@@ -223,7 +224,7 @@ public final class TLSContext {
             guard let name = copenssl_suite(suite) ?? copenssl_suite(suite + "_SHA256") else {
                 throw TLSError("unknown cipher suite \(suite)")
             }
-            // Those of TLS 1.3 keep their names, and are always on.
+            // The suites of TLS 1.3 keep their names, and are always on.
             if case let name = String(cString: name), !name.hasPrefix("TLS_") { names.append(name) }
         }
         return names

@@ -58,7 +58,8 @@ public struct HTTP1Connection: ~Copyable {
     var droppedBytes = 0
 
     /// - Parameters:
-    ///   - rejectionFields: added to the response to an invalid, slow or refused request. That is nil unless all its header fields were read.
+    ///   - rejectionFields: added to the response to an invalid, slow or rejected request. Its argument is nil unless
+    ///     all its header fields were read.
     ///   - now: monotonic nanoseconds, as in all other calls.
     public init(
         limits: HTTP1Limits = HTTP1Limits(),
@@ -179,7 +180,7 @@ public struct HTTP1Connection: ~Copyable {
 
     mutating func close() {
         phase = .closed
-        // The socket may stay open for seconds.
+        // Free the body now, because the socket may stay open for seconds.
         draft.body = []
         input = []
         offset = 0

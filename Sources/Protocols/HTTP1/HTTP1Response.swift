@@ -32,14 +32,14 @@ public struct HTTP1Response: Hashable, Sendable {
         case keepExplicitly
     }
 
+    /// The bytes of a response after which the connection is closed, however much of its request has arrived.
+    public var lastOnConnection: [UInt8] { serialized(.close, withoutBody: false, date: nil) }
+
     /// The encoded response.
     ///
     /// - Parameters:
     ///   - withoutBody: for responses to HEAD. Content-Length is that of the body, which is left out.
     ///   - date: the value of the Date field in the form of RFC 9110 §5.6.7; nil leaves it out.
-    /// The bytes of a response after which the connection is closed, whatever its request has come to.
-    public var lastOnConnection: [UInt8] { serialized(.close, withoutBody: false, date: nil) }
-
     func serialized(_ persistence: Persistence, withoutBody: Bool, date: String?) -> [UInt8] {
         var head = "HTTP/1.1 \(status) \(Self.reason(status))\r\n"
         for field in fields { head += "\(field.name): \(Self.oneLine(field.value))\r\n" }

@@ -3,7 +3,8 @@ internal import Glibc
 extension Directory {
     /// Replaces a file atomically.
     ///
-    /// - Parameter isDurable: false for contents that no power failure has to leave, such as those about running processes.
+    /// - Parameter isDurable: false for contents that need not survive a power failure, such as records of running
+    ///   processes.
     public borrowing func replace(
         _ name: String, with bytes: [UInt8], by temporaryName: String, isDurable: Bool = false
     ) throws(SystemError) {

@@ -123,7 +123,8 @@ public struct File: ~Copyable, Sendable {
         }
     }
 
-    /// Waits for the bytes that the last call has sent to the disk, and sends the later ones. That does not make them durable.
+    /// Waits for the write-back that the previous call started, and starts that of the bytes written since. That does
+    /// not make them durable.
     public borrowing func writeBack() throws(SystemError) {
         do throws(SystemError) {
             _ = try descriptor.withRaw { (raw) throws(SystemError) in

@@ -45,7 +45,7 @@ public enum FileText {
         return text
     }
 
-    /// For lines that stay bytes, such as keys and messages: they lose only the mark that an editor has put before the first.
+    /// Removes a byte order mark, for lines that stay bytes, such as keys and messages.
     public static func unmarked(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         bytes.starts(with: utf8Mark) ? bytes.dropFirst(utf8Mark.count) : bytes
     }

@@ -13,7 +13,7 @@ public enum ProgramEnvironment {
 
     public static func read() -> [String: String] { parse(entries(clinux_variables())) }
 
-    /// Names the first argument, or variable with one of these prefixes, that a `String` would change.
+    /// Names the first argument, or variable with one of these prefixes, that is not valid UTF-8.
     public static func invalidText(inVariables prefixes: [String]) -> String? {
         func isInvalid(_ entry: [UInt8]) -> Bool { String(validating: entry, as: UTF8.self) == nil }
         if let index = entries(clinux_arguments()).dropFirst().firstIndex(where: isInvalid) {
@@ -43,7 +43,8 @@ public enum ProgramEnvironment {
         return entries
     }
 
-    /// Otherwise a file or a socket would take the place of one that is closed. Writes to it still fail.
+    /// Opens `/dev/null` for each standard stream that is closed. Otherwise a file or a socket would get its
+    /// descriptor. Writes to it still fail.
     public static func openStandardStreams() {
         for descriptor in 0...STDERR_FILENO where fcntl(descriptor, F_GETFD) < 0 { _ = open("/dev/null", O_RDONLY) }
     }

@@ -16,7 +16,8 @@ package enum TaskThreads {
 
     package static var areRunning: Bool { ctaskthreads_are_running() == 1 }
 
-    /// For work that blocks and has not got a thread of its own. Each caller may have one at a time. Returns false if the threads do not run.
+    /// Runs blocking work that could not get a thread of its own. Each caller may have one such job at a time. Returns
+    /// false if the threads are not running.
     package static func lend(to work: @escaping @Sendable () -> Void) -> Bool {
         if areRunning { Task.detached { work() } }
         return areRunning

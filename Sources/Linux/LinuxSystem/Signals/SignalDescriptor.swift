@@ -16,7 +16,7 @@ public struct SignalDescriptor: ~Copyable, Sendable {
     /// Returns the next pending signal, or nil.
     public borrowing func next() throws(SystemError) -> Signal? { try nextWithOrigin()?.signal }
 
-    /// The same, and whether the kernel has sent it, as it does for a terminal.
+    /// Like ``next()``, and also returns whether the kernel sent the signal, as it does for a terminal.
     public borrowing func nextWithOrigin() throws(SystemError) -> (signal: Signal, isFromKernel: Bool)? {
         var isFromKernel: Int32 = 0
         let number = try descriptor.withRaw { (raw) throws(SystemError) in

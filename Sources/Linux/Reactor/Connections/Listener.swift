@@ -64,7 +64,8 @@ public final class Listener {
         let socket = arrived.socket
         guard socket.place < descriptorsMax else { return logLimit() }
         try socket.setNoDelay()
-        // A client that vanishes would keep its watches and waits for hours. Unix sockets reject the options.
+        // Without keepalive probes, a client that disappears would keep its watches and waits for hours. Unix sockets
+        // reject the options.
         try? socket.setKeepAlive(idleSeconds: 30, intervalSeconds: 15, count: 4)
         let connection = try Connection(
             socket, peer: peer, on: loop, limits, tls: tls?.accept(), mayBePlain: tls != nil && allowsPlain)

@@ -4,8 +4,8 @@ public struct LoopLimits: Sendable {
     public var eventsPerTurnMax: Int32 = 256
     /// Bytes read from a priority connection in one turn; the rest wait for the next turn.
     public var readBytesMax = 128 << 10
-    /// The same for an ordinary connection, because processing its input delays all others. Less is read if the connection's last read took longer
-    /// than `heavyInputFor`.
+    /// The same limit for an ordinary connection, because processing its input delays all others. Less is read if the
+    /// connection's last read took longer than `heavyInputFor`.
     public var ordinaryReadBytesMax = 16 << 10
     /// The time limit for reading ordinary connections in one turn. At least one ready connection is always read; the rest wait for the next turn.
     /// A turn has a fixed cost, for `epoll` and for the messages to other members, so shorter turns lower the throughput.
@@ -31,8 +31,9 @@ public struct LoopLimits: Sendable {
     public var restingMax = 256
     /// The capacity that a connection's output buffer keeps when it is empty.
     public var outputBytesKept = 256 << 10
-    /// That holds for priority connections and for descriptors below this number; others keep ``smallBytesKept``.
-    /// A new socket gets the lowest free descriptor, so this bounds the large buffers of all loops of a process.
+    /// ``outputBytesKept`` applies to priority connections and for descriptors below this number; others keep
+    /// ``smallBytesKept``. A new socket gets the lowest free descriptor, so this bounds the large buffers of all loops
+    /// of a process.
     public var descriptorsWithLargeBuffers = Int.max
     public static let smallBytesKept = 4 << 10
 

@@ -44,12 +44,12 @@ public struct ServerConnection: ~Copyable {
     public internal(set) var callBytes = 0
     /// The part of it for calls with one request, and requests that are not gRPC.
     var unaryBytes = 0
-    /// The memory that the owner allows for the calls of this connection, in bytes.
-    /// Responses that wait may take as much again before new calls are refused.
+    /// The memory that the owner allows for the calls of this connection, in bytes. Responses that wait may take as
+    /// much again before new calls are rejected.
     public var bytesAllowed = Int.max {
         didSet { http.queueMemoryAllowed = max(bytesAllowed, 1) }
     }
-    /// The same for incomplete messages.
+    /// The memory that the owner allows for incomplete messages, in bytes.
     public var arrivingBytesAllowed = Int.max
     var checkedAt: UInt64
 

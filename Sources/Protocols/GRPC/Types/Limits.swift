@@ -18,7 +18,7 @@ public struct Limits: Sendable {
     public var unaryBytesReserved = 16 << 20
     /// The memory counted for an open call besides its header fields: its state here and, as measured, in the member that serves it.
     public static let callBytes = 1_024
-    /// The same for a request that is not gRPC.
+    /// The memory counted for an open request that is not gRPC.
     public var plainRequestBytes = Limits.callBytes
     /// The maximum number of calls whose single request has begun and is not complete.
     /// Beyond: ResourceExhausted for a new call, and the connection is closed if the client continues.

@@ -10,7 +10,7 @@ struct RecentBlocks: Sendable {
 
     private var recent: [(block: [UInt8], fields: HeaderList)] = []
     private var replacedNext = 0
-    /// That of the dynamic table when the blocks were decoded.
+    /// The generation of the dynamic table when the blocks were decoded.
     private var generation: UInt64 = 0
 
     func fields(of block: UnsafeRawBufferPointer, generation: UInt64) -> HeaderList? {

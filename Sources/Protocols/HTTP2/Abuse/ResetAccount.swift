@@ -6,7 +6,7 @@
 struct ResetAccount {
     private static let second: UInt64 = 1_000_000_000
 
-    /// The moment at which the peer's resets have used up their rate.
+    /// The time until which the peer's resets so far use up the allowed rate.
     private var busyUntil: UInt64 = 0
     private var windowStart: UInt64
     private var errors = 0

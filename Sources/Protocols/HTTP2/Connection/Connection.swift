@@ -18,8 +18,8 @@ public struct Connection: ~Copyable {
 
     public let role: Role
     public let limits: Limits
-    /// For an owner that limits its responses itself: the memory of all send queues but the largest above which new streams are refused,
-    /// if that is more than ``Limits/sendQueueBytesMax``.
+    /// For an owner that limits its responses itself: the memory of all send queues but the largest above which new
+    /// streams are rejected, if that is more than ``Limits/sendQueueBytesMax``.
     public var queueMemoryAllowed = 0
     /// The header fields of the last `headers` or `trailers` event.
     public internal(set) var fields = HeaderList()
