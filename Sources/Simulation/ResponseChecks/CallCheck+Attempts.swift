@@ -8,7 +8,7 @@ internal import Simulation
 struct CallAttempts {
     /// The attempts whose request ID is numbered with a client ID from the cluster.
     fileprivate(set) var withID: [(id: String, attempt: Attempts.Attempt)] = []
-    /// The request ID of the attempt that is under way.
+    /// The request ID of the current attempt.
     fileprivate var currentID: String?
     /// The request IDs of the attempts that a member has executed, even if the client did not receive the response.
     fileprivate var executed: [String?] = []

@@ -60,8 +60,8 @@ package struct Window: @unchecked Sendable {
     /// the operation's changes. The responses have no headers.
     ///
     /// - Parameters:
-    /// - revision: only results with this revision in their header.
-    /// - order: the order of keys that the sort treats as equal.
+    ///   - revision: only results with this revision in their header.
+    ///   - order: the order of keys that the sort treats as equal.
     package func results(of operation: RequestOp, at revision: Int64? = nil, order: [[UInt8]] = []) -> [PlainResult] {
         guard let history else { return [] }
         var candidates = moments

@@ -18,7 +18,7 @@ extension Operator {
         for folder in world.memberNames.flatMap({ (try? ArchiveFolder.all(at: "/\($0)/backups")) ?? [] }) {
             for item in try Directory.open(folder.path).items() where item.kind == .file {
                 let path = "\(folder.path)/\(item.name)"
-                // Both formats begin with the first word, and the keys of a workload with the second.
+                // Both file formats begin with `HOLDFAST`, and a workload's keys with `journal/`.
                 let start = try File.open(path, .read).read(8 << 10, at: 0)
                 for word in ["HOLDFAST", "journal/"] where start.firstRange(of: Array(word.utf8)) != nil {
                     run.violate(.backupsAreEncrypted, "\(path) contains \(word)")

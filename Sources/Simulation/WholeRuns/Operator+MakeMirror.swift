@@ -3,9 +3,10 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// Runs `make-mirror` to a second cluster, which loses power. The command has the faults of clients, and is started again and again.
+/// Runs `make-mirror` to a second cluster, which loses power. Client faults hit the command, which is restarted each
+/// time.
 extension Operator {
-    /// For the copy to catch up after the faults.
+    /// The time limit for the copy to catch up after the faults.
     private static let copyingTimeMax = Duration.seconds(90)
 
     /// What the operator knows between two runs of the command.

@@ -4,7 +4,8 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// Moves the cluster, which stands in for etcd, to a second one. The command has the faults of clients, and is run again until it succeeds.
+/// Migrates the cluster, which stands in for etcd, to a second one. Client faults hit the command, which is run again
+/// until it succeeds.
 extension Operator {
     /// How long the migration may take after the faults.
     private static let finishingTimeMax = Duration.seconds(90)

@@ -6,7 +6,7 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// Runs a mirror as a service, which has the faults of clients, and takes over at the moment when the faults end.
+/// Runs a mirror as a service that client faults hit, and takes over when the faults end.
 extension Operator {
     func takeOver(after time: Duration, rebuildsFirstSite: Bool) async throws {
         var site = try world.startSecondSite()
@@ -18,7 +18,7 @@ extension Operator {
         let beginning = world.elapsed + (run.choose(below: 2) == 0 ? .zero : part(of: time))
         let firstCopy = !rebuildsFirstSite && world.options.has(.busyFirstCopy) ? try await BusyFirstCopy(run) : nil
         world.addClient("mirror") { source in
-            // A first copy that begins late meets keys and their changes.
+            // Starts late in some runs, so that the first copy has existing keys and concurrent changes to handle.
             try await sleep(for: max(beginning - world.elapsed, .zero))
             try await HoldfastClient.connected(with: second) { target in
                 let mirror: @Sendable () async throws -> Void = {

@@ -5,7 +5,7 @@ internal import Workloads
 
 /// Runs ``RelayedTransfers`` between the cluster and a second one, which loses power. If that is the payees' cluster, it is restored once.
 extension Operator {
-    /// For the relays to catch up after the faults.
+    /// The time limit for the relays to catch up after the faults.
     private static let catchUpTime = Duration.seconds(120)
 
     func relayTransfers(within time: Duration) async throws {

@@ -13,9 +13,9 @@ internal import Workloads
 
 /// Restores onto the machines of the lost cluster. Its clients keep running.
 extension Operator {
-    /// Entries are dated to within twice the tolerance of a leader's clock.
+    /// The error of an entry's wall-clock time: twice the tolerance of a leader's clock.
     private static let timeTolerance = Duration.milliseconds(150)
-    /// The limit for the read before a scheduled backup, and the second by which the backup's time is rounded up.
+    /// The time limit of the read before a scheduled backup, plus the second by which the backup's time is rounded up.
     private static let proofTime = Duration.seconds(4) + timeTolerance
 
     func restoreBackups(within time: Duration) async throws {
@@ -46,7 +46,7 @@ extension Operator {
         try await world.injectFaults(for: time / 4)
     }
 
-    /// The survivor has served a write just before, so it has all earlier ones.
+    /// Forces a new cluster from one member. That member has just served a write, so it has all earlier ones.
     private func forceNewCluster(history: Int) async throws {
         let began = world.elapsed
         try await world.withRecoveredCluster { _ in }
@@ -98,7 +98,7 @@ extension Operator {
                     moment.map { $0 - Self.timeTolerance }, moment.map { $0 + Self.timeTolerance }
                 )
                 workloads.check(copy)
-                // The workloads need what they have prepared.
+                // Use only a restore that contains the data that the workloads have prepared.
                 if copy.keys.keys.contains(where: { $0.bytes.starts(with: "journal/".utf8) }) {
                     chosen = (path, target, copy)
                 }
@@ -117,7 +117,7 @@ extension Operator {
         try await world.injectFaults(for: time / 4)
     }
 
-    /// Each has the writes that were acknowledged before its linearizable read.
+    /// Checks that each scheduled backup has the writes that were acknowledged before its linearizable read.
     private func checkScheduledBackups(since epoch: Duration, identities: [AgeIdentity]) {
         for name in world.memberNames {
             for range in (try? RestorableRange.all(at: "/\(name)/backups", identities: identities)) ?? [] {
@@ -137,12 +137,12 @@ extension Operator {
             keys: Dictionary(uniqueKeysWithValues: all.map { (Key($0.key), Holdfast.Revision($0.modified.number)) }))
     }
 
-    /// - Parameter token: nil for the usual one. A member of the old cluster then comes back.
+    /// - Parameter token: the cluster token; nil keeps the old one, and a member of the old cluster then comes back.
     private func restore(_ backup: RestoreSource, of source: CommittedHistory?, token: String?, _ copy: RecoveredCopy)
         async throws
     {
         let startStray = world.keepStrayCopy(of: world.memberNames[0])
-        // Damaged later files ask for a decision.
+        // If later files are damaged, the restore needs a flag that decides about access.
         let flags = world.user == nil ? ["--allow-no-auth"] : backup.latest == nil ? ["--restore-access"] : []
         let raise: Int64 = commands.pick([0, 0, 1_000, 1 << 41])
         var printed: [UInt64?] = []

@@ -9,7 +9,7 @@ extension Operator {
         var second = try world.startSecondSite()
         second.requestTimeout = .seconds(120)
         async let faults: Void = world.injectFaults(for: time)
-        // A copy from before the cluster has named its history would become another cluster.
+        // Waits until the cluster has named its history. A copy from before that would become another cluster.
         try await HoldfastClient.connected(with: second) { client in
             _ = try await client.reading(ReaderCursor()).get("any")
         }
@@ -26,7 +26,8 @@ extension Operator {
         try await faults
     }
 
-    /// Copies the disk. The result restarts the cluster, mostly with that copy, and returns whether it was set back.
+    /// Copies the disk, and returns a closure that restarts the cluster, mostly from that copy. The closure returns
+    /// whether the disk was set back.
     private func planRestart() -> () -> Bool {
         let isSetBack = run.choose(below: 3) > 0
         let setBack = world.copySecondSite()

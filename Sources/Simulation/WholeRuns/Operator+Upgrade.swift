@@ -9,12 +9,13 @@ internal import Workloads
 
 /// A rolling upgrade during the faults. A member that gets an entry which its release does not know stops, and that fails the run.
 extension Operator {
-    /// The previous release may have left its cluster below the floor. One member of this release must raise it, whichever member leads.
+    /// The previous release may have left the cluster below the minimum feature level. One member of this release must
+    /// raise the level, whichever member is the leader.
     func riseToFloor() async throws {
         let level = world.options.levelBeforeUpgrade
         guard level < CommandSet.floor else { return }
         try await waitForLevel(level, "all members have the previous release")
-        // It waits, and E3 fails if it is applied too early.
+        // This write must wait for the level. E3 fails if it is applied too early.
         async let write = world.withClient { try await $0.grantLease(timeToLive: .seconds(10)) }
         try await sleep(for: .milliseconds(500))
         world.restart(world.memberNames[0]) { $0.olderLevel = nil }
@@ -34,9 +35,9 @@ extension Operator {
 
     func upgrade(within time: Duration) async throws {
         let (names, level) = (world.memberNames, world.options.levelBeforeUpgrade)
-        // The rise to the floor has upgraded the first member.
+        // `riseToFloor` has already upgraded the first member.
         if names.count > 1 || level >= CommandSet.floor { try await checkCommands(finishes: false, advice: nil) }
-        // The first member goes back once.
+        // The first member is downgraded once.
         let steps = [(names[0], false), (names[0], true)] + names.dropLast().map { ($0, false) }
         async let faults: Void = world.injectFaults(for: time / 2)
         for (name, isPrevious) in steps {
@@ -74,7 +75,7 @@ extension Operator {
         if let advice { try await waitForStatus(with: advice) }
     }
 
-    /// The leader learns the release of a member only when that reaches it.
+    /// The leader learns a member's release only when that member reaches it.
     private func waitForStatus(with advice: String) async throws {
         try await commands.waitUntilNil {
             let result = try await commands.execute("upgrade status", world.configuration().flags())

@@ -54,7 +54,7 @@ struct Operator: Sendable {
         try await sleep(for: try world.configuration().requestTimeout + .seconds(2))
     }
 
-    /// D1: what is recovered must not differ from all of its possible sources.
+    /// D1: the recovered state must equal at least one of its possible sources.
     func expectOne(of sources: [CommittedHistory?], _ subject: String, _ difference: (CommittedHistory) -> String?) {
         let differences = sources.compactMap { $0 }.map(difference)
         guard !differences.isEmpty, !differences.contains(nil) else { return }

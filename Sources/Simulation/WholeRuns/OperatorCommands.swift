@@ -46,7 +46,8 @@ enum OperatorCommands {
         "move-leader": [],
     ].merging(clearedTables.map { ("quota clear \($0.key)", []) }) { $1 }
 
-    /// Other clients need these, so they are cleared in a spare cluster. Waiting calls are in no entry.
+    /// The tables that the operator clears; in a spare cluster, because other clients need them. Clearing waiting calls
+    /// makes no log entry.
     static let clearedTables: KeyValuePairs<String, Reclaim.Table?> = [
         "client-ids": .clientIDs, "request-ids": .requestIDs, "tokens": .tokens, "audit": .audit, "fences": .fences,
         "registry-history": .registryHistory, "waiting-calls": nil,

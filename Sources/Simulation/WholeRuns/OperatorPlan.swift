@@ -56,7 +56,7 @@ enum OperatorPlan: String, CaseIterable, Sendable {
         }
         if self == .fullStore { features.quotaBytes = random.pick([4 << 10, 16 << 10, 64 << 10]) }
         features.olderLevel = self == .upgrade ? options.levelBeforeUpgrade : nil
-        // A restore to a moment applies the log with the real limit.
+        // A restore to a point in time replays the log with the default limit, so it cannot use a small one.
         if self != .archive, options.has(.fewClientIDs) {
             features.clientIDsMax = random.pick([4, 8])
         }

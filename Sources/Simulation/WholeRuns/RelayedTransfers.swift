@@ -30,13 +30,14 @@ struct RelayedTransfers: Sendable {
                 try await repeating { try await client.put(Self.account(number), Value("\(Self.opening)")) }
             }
         }
-        // So that it has a position from before the restore, whatever the faults.
+        // Gives the relay a position from before the restore, whatever the faults do.
         try await repeating {
             try await clusters.payees.topic(Self.refusals).relay(to: clusters.payers).reset(to: .oldest)
         }
     }
 
-    /// The workloads run already. With few client IDs they can evict this client's until its write times out.
+    /// Retries a step. Other workloads already run, and with a small table of client IDs they can evict this client's
+    /// ID until its write times out.
     private func repeating(_ step: () async throws -> Void) async throws {
         while true {
             do {
@@ -104,7 +105,7 @@ struct RelayedTransfers: Sendable {
         scope.publish("\(message.offset) \(fields[0]) \(fields[2])", to: refusals)
     }
 
-    /// A restored cluster refuses some transfers again, so a refund goes by the offset of its transfer.
+    /// A restored cluster rejects some transfers a second time, so refunds are deduplicated by the transfer's offset.
     private func refund(_ clusters: Clusters) async throws {
         let relay = clusters.payees.topic(Self.refusals).relay(to: clusters.payers)
         while true {
@@ -175,7 +176,7 @@ struct RelayedTransfers: Sendable {
 }
 
 extension Topic {
-    /// Its stored messages.
+    /// The values of the topic's stored messages.
     func values() async throws -> [Value] {
         guard let last = try await newestOffset() else { return [] }
         return try await withMessages(from: .oldest) { messages in

@@ -38,7 +38,7 @@ struct RunComposition: Sendable {
     }
 
     private static func kinds(for plan: OperatorPlan, _ options: RunOptions) -> [WorkloadKind] {
-        // Everything that clients hold rests on leases, and their workload costs little.
+        // Locks, elections and partitions all depend on leases, and the lease workload is cheap.
         let always: [WorkloadKind] =
             switch plan {
             case .nothing, .upgrade, .fullStore, .relay, .setBack, .makeMirror:
@@ -71,7 +71,7 @@ extension OperatorPlan {
 }
 
 extension WorkloadKind {
-    /// With the workloads that need the model of the cluster.
+    /// All workloads, including those that need the model of the cluster.
     static let simulated =
         all + [
             WorkloadKind("key-calls", KeyCallWorkload.self, percent: 45),

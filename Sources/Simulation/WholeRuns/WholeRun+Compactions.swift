@@ -64,6 +64,6 @@ extension CommittedHistory {
 }
 
 extension MVCC.KeyValue {
-    /// For the key of a feed.
+    /// The position that the key of a feed stores.
     fileprivate var position: Int64? { FeedPosition.revision(in: value) }
 }

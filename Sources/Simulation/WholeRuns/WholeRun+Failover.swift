@@ -22,7 +22,7 @@ extension WholeRun {
             !world.features.flags.contains("--leader-lease-reads"),
             let phase = world.phases.last, phase.fault?.silencesLeader == true
         else { return nil }
-        // Other faults can raise false alarms, after which members wait longer.
+        // Other faults can make members suspect a healthy leader, after which they wait longer.
         return world.phases.allSatisfy { $0.fault?.silencesLeader ?? true } ? phase.began : nil
     }
 }

@@ -4,9 +4,11 @@ internal import WholeSimulation
 
 /// V12, in runs whose faults are far apart.
 extension WholeRun {
-    /// A phase may have an election, which a last resort may win and hand on, and a return to the favourite.
+    /// A phase may have an election, a transfer if a member with priority 0 wins it, and a return to the preferred
+    /// leader.
     private static let leadersPerPhaseMax = 3
-    /// A favourite that has failed twice waits for 60 election timeouts, and twice as long after a failed transfer.
+    /// A preferred leader that has failed twice waits for 60 election timeouts, and twice as long after a failed
+    /// transfer.
     private static let returnTimeouts = 130
 
     func checkLeaders() async throws {

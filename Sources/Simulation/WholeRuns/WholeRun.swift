@@ -26,7 +26,7 @@ package final class WholeRun: WorkloadSite {
     private let recovery = Guarded((isUnderWay: false, hasBegun: false))
     private let composition: RunComposition
     private let releaseClients = Guarded<(@Sendable () -> Void)?>(nil)
-    /// From the moment at which clients begin to wait at points of their calls.
+    /// True from the moment at which clients begin to wait at points of their calls.
     private let areClientsHeld = Guarded(false)
     package let lastClearOfWaits: Guarded<Duration>? = Guarded(.zero)
     package let sharedEndpoint: SharedEndpoint?

@@ -3,7 +3,7 @@ package import Holdfast
 internal import HoldfastAPI
 internal import Protobuf
 
-/// Writes keys of a prefix that is audited and has a quota, through every entrance that writes have.
+/// Writes keys of a prefix that is audited and has a quota, through every API that can write.
 package final class AuditWorkload: Workload {
     private static let prefix: Key = "audited/"
     package static let needsRoot = true

@@ -13,17 +13,18 @@ package final class AvailabilityWorkload: Workload {
 
     /// After this part of a phase, latency must be as usual.
     private static let adaptationTime = Duration.seconds(5)
-    /// For so long after an outage, calls and sessions that it has worn out may still fail: two election timeouts.
+    /// For this long after an outage, calls and sessions that it has delayed may still fail: two election timeouts.
     private static let recoveryTime = Duration.seconds(2)
-    /// For a single call: much less than one flush of a slow disk, and more than a retry at a change of leader.
+    /// The latency limit of a single call: much less than one flush of a slow disk, and more than a retry at a change
+    /// of leader.
     private static let latencyMax = Duration.milliseconds(150)
-    /// For any call while a frozen or cut-off leader is replaced.
+    /// The latency limit of any call while a frozen or cut-off leader is replaced.
     private static let failoverTimeMax = Duration.milliseconds(400)
-    /// For a new client behind a load balancer, whose first connections may reach sick members.
+    /// The latency limit of a new client behind a load balancer, whose first connections may reach faulty members.
     private static let searchTimeMax = Duration.seconds(2)
-    /// A median needs this many.
+    /// The minimum number of samples for a median.
     private static let samplesMin = 20
-    /// The default of the commands.
+    /// The default timeout of the commands.
     private static let timeout = Duration.seconds(5)
 
     private let host: WorkloadHost
@@ -83,7 +84,7 @@ package final class AvailabilityWorkload: Workload {
                 do {
                     try await worker.client.withWatch(of: .prefix("available/")) { try await receive($0) }
                 } catch let error as HoldfastError where error.code == .compacted {
-                    // Another workload keeps only a few revisions.
+                    // Another workload compacts all but a few revisions.
                     host.logFailure(error)
                 }
             }
@@ -126,7 +127,7 @@ package final class AvailabilityWorkload: Workload {
             try await topic.configure(keeping: Topic.Retention(messages: 2))
             try await topic.withMessages(from: worker.pick([.next, .oldest, .consumer("new")])) { messages in
                 try await worker.pause(upTo: .seconds(2))
-                // The topic keeps too few for a subscriber that is late.
+                // The longer burst exceeds the retention, so a late subscriber misses messages.
                 for number in 0..<worker.pick([2, 20]) { _ = try await topic.publish(Value("\(number)")) }
                 let began = host.now
                 var iterator = messages.makeAsyncIterator()
@@ -158,7 +159,8 @@ package final class AvailabilityWorkload: Workload {
         }
     }
 
-    /// Commands stop their program when a quarter of the TTL is left. A slow network, unlike an election, is no reason for that.
+    /// Commands stop their program when a quarter of the TTL is left. A Raft election may cause that, but a slow
+    /// network must not.
     private func keepShortSession(_ worker: Worker) async throws {
         try await worker.keep("a short session") { [host] in
             try await worker.client.withRenewedSessions(timeToLive: .seconds(5)) { session in

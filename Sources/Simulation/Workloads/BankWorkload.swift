@@ -45,7 +45,8 @@ package final class BankWorkload: Workload {
         host.log("read the accounts")
     }
 
-    /// Two bookings change no common key, so only the range keeps them apart.
+    /// Books the seat if no booking exists. Two bookings change no common key, so only the range read makes them
+    /// conflict.
     private func book(_ worker: Worker) async throws {
         let count = try await worker.client.transaction { scope in
             let bookings = try await scope.range(.prefix("seat/"))

@@ -38,7 +38,8 @@ package final class CacheWorkload: Workload {
         }
     }
 
-    /// Deletes keys that never come back. If a cache does not get that at once, the deletion is compacted, so that it must read all keys again.
+    /// Deletes keys for good, and compacts soon after. A cache that has not received the deletion by then must read all
+    /// keys again.
     private func replaceRelease(_ client: HoldfastClient, _ worker: Worker) async throws {
         let deleted = try await client.delete(.prefix("releases/"))
         let revision = try await client.put(Key("releases/\(lastNumber.next())"), "")

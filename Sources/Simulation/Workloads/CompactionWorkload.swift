@@ -1,6 +1,7 @@
 package import Holdfast
 
-/// Keeps only a few revisions, so that the other workloads meet compactions. It waits at a barrier, which is one of the things that they end.
+/// Compacts all but a few revisions, so that the other workloads run into compactions. It also waits at a barrier,
+/// because a compaction ends the watch of such a wait.
 package final class CompactionWorkload: Workload {
     package static let survivesRecovery = true
     private let host: WorkloadHost

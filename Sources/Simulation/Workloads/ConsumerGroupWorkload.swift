@@ -3,7 +3,7 @@ package import Holdfast
 /// Publishes to a topic that a consumer group shares, and to one that keeps five messages. Each process also subscribes to both.
 package final class ConsumerGroupWorkload: Workload {
     private static let kept = 5
-    /// Such a topic applies its limits every 16 messages.
+    /// A topic with such a small retention applies it every 16 messages.
     private static let storedMax = kept + 16
     private let host: WorkloadHost
     /// The keys of the acknowledged messages, by offset.

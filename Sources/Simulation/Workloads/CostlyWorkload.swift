@@ -4,7 +4,7 @@ internal import Holdfast
 /// Fills a prefix, and compares it so often in one transaction that this exceeds the budget of an entry. In half of the turns both are sent
 /// at once, so that the prefix grows after the transaction was admitted. The model of the cluster checks the steps of each entry.
 package final class CostlyWorkload: Workload {
-    /// The lists of two levels have at most 128 elements together.
+    /// Two nested lists may have at most 128 elements together.
     private static let width = 64
     private static let keyGroups = 4
     /// The keys would slow down the other checks of a run, and each transaction takes many bytes.

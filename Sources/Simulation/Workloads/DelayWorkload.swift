@@ -7,7 +7,7 @@ package final class DelayWorkload: Workload {
     private struct Hold {
         var history: Int
         var token: Int64
-        /// The last time at which its holder was sure of it.
+        /// The last time at which the holder was certain to have the resource.
         var sureAt: Duration
     }
 
@@ -19,7 +19,7 @@ package final class DelayWorkload: Workload {
     private let host: WorkloadHost
     private let holds = Guarded<[String: [Hold]]>([:])
     private let (history, lastOwner) = (Guarded(0), Guarded(0))
-    /// For each later history, from which it has which revisions.
+    /// For each history after a restore or takeover: the history that it was copied from, and up to which revision.
     private let origins = Guarded<[Int: (history: Int, revision: Int64)]>([:])
 
     package init(_ host: WorkloadHost) { self.host = host }
@@ -77,7 +77,7 @@ package final class DelayWorkload: Workload {
         }
     }
 
-    /// Whether the current history knows of the hold.
+    /// Whether the current history contains the hold.
     private func isKept(_ hold: Hold) -> Bool {
         var known = (history: history.value, revision: Int64.max)
         while known.history > hold.history, let origin = origins.value[known.history] { known = origin }

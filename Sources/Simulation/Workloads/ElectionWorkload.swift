@@ -1,6 +1,6 @@
 package import Holdfast
 
-/// Stands for election, and resigns after a while. An operator deletes the keys of some leaders.
+/// Campaigns in an election, and resigns after a while. An operator deletes the keys of some winners.
 package final class ElectionWorkload: Workload {
     package static let survivesRecovery = true
     private let holders: Holders
@@ -48,7 +48,7 @@ package final class ElectionWorkload: Workload {
     private func campaign(_ worker: Worker) async throws {
         try await worker.keep("a campaign") { [holders] in
             while true {
-                // As `campaign`, which does not show its session.
+                // Does what `campaign` does, but with access to the session.
                 try await worker.client.repeatingAfterLoss {
                     let wanted = Acquisition(.election("election", announcing: Value(worker.name)))
                     var isWaiting = false

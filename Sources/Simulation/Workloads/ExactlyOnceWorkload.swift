@@ -47,7 +47,7 @@ package final class ExactlyOnceWorkload: Workload {
         ])
     }
 
-    /// It also commits a batch that may overlap one of another process.
+    /// Publishes messages, and commits a batch that may overlap a batch of another process.
     private func publish(to topic: Topic, _ worker: Worker) async throws {
         let first = try await topic.publish((0...worker.draw(below: 3)).map { _ in Value("\(worker.draw(below: 5))") })
         var request = CommitRequest()
@@ -95,14 +95,14 @@ package final class ExactlyOnceWorkload: Workload {
             try await commit(pending, with: consumer)
             pending = []
         }
-        // Later its grace may have passed during a commit.
+        // Later than that, the grace period may have passed during a commit.
         if host.now < start + .seconds(15) { checkGrace(pauses: pauses) }
         try await commit(pending, with: consumer)
-        // It has nothing to commit, or only what the call before has committed.
+        // This commit has nothing new: at most what the previous call has committed.
         try await consumer.commit()
     }
 
-    /// Each count is the number of messages, and the last of their offsets.
+    /// Commits a counter for each key: the number of its messages, and the last of their offsets.
     private func commit(_ messages: [Message], with consumer: Consumer) async throws {
         var repeated: Int64?
         try await consumer.commit { transaction in
@@ -141,7 +141,7 @@ package final class ExactlyOnceWorkload: Workload {
         }
     }
 
-    /// For work that has just been asked to stop.
+    /// Checks that work that has just been asked to stop is not cancelled before its grace period.
     private func checkGrace(pauses: Int) {
         guard Task.isCancelled, Holding.current?.isLost != true, host.pausesOfCaller == pauses, !host.isCallerDead
         else { return }

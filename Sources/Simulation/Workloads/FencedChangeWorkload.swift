@@ -38,7 +38,7 @@ package final class FencedChangeWorkload: Workload {
         }
     }
 
-    /// The model checks the entry of the change.
+    /// Sends a change while its lock is being released. The model checks the change's entry.
     private func race(_ kind: Int, named name: String, with tokens: AsyncStream<FencingToken>, _ client: HoldfastClient)
         async
     {

@@ -9,7 +9,7 @@ final class FencedWrites: Sendable {
 
     /// For each resource, the last acknowledged write with the highest token.
     private let written = Guarded<[String: Write]>([:])
-    /// The last token that a higher one has followed.
+    /// The last token that a higher one has superseded.
     private let lost = Guarded<(resource: String, token: FencingToken)?>(nil)
 
     /// The caller's scope adds the token to the request.

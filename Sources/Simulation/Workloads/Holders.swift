@@ -20,7 +20,7 @@ final class Holders: Sendable {
     private let hasOperator: Bool
 
     init(_ host: WorkloadHost) {
-        // Only its token keeps an evicted holder from writing.
+        // Evictions need a cluster that checks tokens, because only its token keeps an evicted holder from writing.
         (self.host, hasOperator) = (host, host.choose(below: 2) == 0 && host.stress?.checksTokens != false)
     }
 
@@ -28,7 +28,8 @@ final class Holders: Sendable {
         if hasOperator { try await worker.takeTurns(every: .seconds(20), step) }
     }
 
-    /// Its holder learns of this later, so it may overlap with the next one. But it must stop.
+    /// Deletes a holder's entry. The holder learns of this later, so it may overlap with the next holder, but it must
+    /// stop.
     func evict(_ token: Int64, by deletion: () async throws -> Void) async throws {
         evictions.change { $0[token] = $0[token] ?? false }
         try await deletion()

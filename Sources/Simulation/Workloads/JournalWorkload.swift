@@ -1,18 +1,19 @@
 package import Holdfast
 
-/// Writes numbered records of three keys each, and notes when. That says what a backup or a mirror must have.
+/// Writes numbered records of three keys each, and records the time of each write. These times show what a backup or a
+/// mirror must contain.
 ///
-/// Each client also has a cache of them, which must end with the records of the last history.
+/// Each client also has a cache of the records, which must end up equal to those of the last history.
 package final class JournalWorkload: Workload {
     private struct Record {
         var sentAt: Duration
         var acknowledged: (at: Duration, revision: Revision)?
-        /// Whether its call has not returned. Its task may be paused, and send it to the next history.
+        /// Whether the call has not returned. Its task may be paused, and send the write to a restored cluster later.
         var isOpen = true
     }
 
     private struct History {
-        /// The keys with which it began.
+        /// The keys with which this history began.
         var inherited: Set<Key> = []
         var records: [(number: Int, record: Record)] = []
     }

@@ -66,7 +66,8 @@ package final class LeaseWorkload: Workload {
         }
     }
 
-    /// Gives up soon, as most clients do. Returns whether the lease was renewed.
+    /// Renews the lease, and gives up after half a second, as most clients give up soon. Returns whether it was
+    /// renewed.
     private func renew(_ lease: Lease, _ worker: Worker) async throws -> Bool {
         try await withThrowingTaskGroup(of: Bool.self) { race in
             race.addTask { try await worker.client.renew(lease.id) > .zero }
@@ -81,7 +82,7 @@ package final class LeaseWorkload: Workload {
 
     private func keep(_ lease: Lease, sentAt: Duration, _ worker: Worker) async throws {
         var renewed = (sentAt: sentAt, withoutQuorum: host.timeWithoutQuorum)
-        // The others keep trying, and a member holds their renewals until it has a leader.
+        // Other clients keep trying, and a member holds their renewals until it has a leader.
         let waitsForCluster = worker.draw(below: 2) == 0
         while !host.isStopping {
             try await worker.pause(upTo: lease.timeToLive / 4)

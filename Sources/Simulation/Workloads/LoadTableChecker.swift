@@ -1,7 +1,7 @@
 internal import Holdfast
 internal import HoldfastAPI
 
-/// Checks each table of a group that splits partitions, as a router sees it.
+/// Checks each table of a group that splits partitions, as a client that routes keys sees it.
 struct LoadTableChecker {
     private let host: WorkloadHost
 
@@ -9,7 +9,8 @@ struct LoadTableChecker {
 
     func observe(_ group: PartitionGroup, _ keys: [Key]) async throws {
         let sample = keys.prefix(12)
-        // The cluster can only estimate the number of keys in a range.
+        // Whether one plan moves too many keys. The limit has some slack, because the cluster can only estimate the
+        // number of keys in a range.
         func isTooMuch(_ before: PartitionTable, _ table: PartitionTable) -> Bool {
             Self.movedShare(before, table, keys)
                 > ((try? table.settings.boundaries.isEmpty) == true ? 0.09 + 1e-9 : 0.12)
@@ -49,7 +50,7 @@ struct LoadTableChecker {
         }
     }
 
-    /// The part of all keys that begins to move; 0 if members, settings or an operator may be the cause.
+    /// The part of all keys that begins to move; 0 if workers, settings or an operator may be the cause.
     private static func movedShare(_ before: PartitionTable, _ table: PartitionTable, _ keys: [Key]) -> Double {
         guard let settings = try? table.settings, settings == (try? before.settings), settings.balance == .load,
             before.members == table.members, before.decision == table.decision,

@@ -1,14 +1,17 @@
 package import Holdfast
 
-/// Members of a group that follows load report Zipf loads with noise and a wandering hot spot, and restart now and then.
-/// In some runs an operator changes the settings, replaces members and decides on plans. In some the loads are averages over two rounds,
-/// and in some the ranges have very different sizes, and newer keys are busier.
+/// Workers of a group that is balanced by load. They report Zipf loads with noise and a wandering hot spot, and restart
+/// now and then.
+///
+/// In some runs an operator changes the settings, replaces workers and decides on plans. In some the loads are averages
+/// over two rounds. In some the ranges have very different sizes, and newer keys are busier.
 package final class LoadWorkload: Workload {
     package static let survivesRecovery = true
     private static let round = Duration.seconds(3)
     private static let reportedKeys = 16
     private static let membersPerClient = 3
-    /// On a network that loses packets, sessions also end without a fault. After this time the members count as never settling.
+    /// On a network that loses packets, sessions also end without a fault. After this time the workers count as never
+    /// settling.
     private static let memberChangesMax = round * 15
 
     /// What has happened since the faults.
@@ -24,10 +27,10 @@ package final class LoadWorkload: Workload {
     private let holders: Holders
     private let hasOperator: Bool
     private let usual: PartitionSettings
-    /// The busiest first.
+    /// The keys, the busiest first.
     private let keys: [Key]
     private let keyLoads: [Double]
-    /// Their owners write, and are checked as holders are.
+    /// Keys whose owners write with their tokens, and are checked like lock holders.
     private let heldKeys: [Key]
     private let lags: Bool
     /// The rounds in which the load must be balanced.
@@ -135,7 +138,7 @@ package final class LoadWorkload: Workload {
             var settings = usual
             settings.standbys = worker.draw(below: 2)
             switch worker.draw(below: 10) {
-            // The member that was drained is empty by now, and replaces this one.
+            // The worker that was drained has no partitions by now, and replaces the newly drained one.
             case 0..<8 where try !table.settings.draining.isEmpty:
                 settings.draining = ["\(worker.name)-\(worker.draw(below: 3))"]
             case 0, 7: settings.draining = ["\(worker.name)-0"]
@@ -150,12 +153,13 @@ package final class LoadWorkload: Workload {
         }
     }
 
-    /// The first final check changes the settings, and each change of members begins new moves.
+    /// The first final check changes the settings, and each change of workers begins new moves.
     package var settlesSince: Duration? {
         endingBegan.value.map { min(max($0, ending.value.membersSince), $0 + Self.memberChangesMax) }
     }
 
-    /// The load must be balanced within ten rounds after the last member has joined, or twenty if it lags, and then stay for five rounds.
+    /// The load must be balanced within ten rounds after the last worker has joined, or twenty if loads are averaged.
+    /// Then nothing may move for five rounds.
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
         let (group, now) = (client.partitions(of: "shop"), host.now)
         let began = endingBegan.change { began in

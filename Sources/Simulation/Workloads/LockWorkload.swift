@@ -28,7 +28,7 @@ package final class LockWorkload: Workload {
                     lastUse.change { $0 = worker.host.now }
                     defer { lastUse.change { $0 = worker.host.now } }
                     try await worker.waitForBeat()
-                    // Others begin to wait one write after the beat.
+                    // Some holders write once more, so that others begin to wait one log entry before the release.
                     if worker.draw(below: 2) == 0 { try await worker.client.put("beat", "") }
                 }
             }
@@ -44,7 +44,7 @@ package final class LockWorkload: Workload {
             try await session.withLock(name) { _ in
                 try await body()
                 (left, pauses) = (session.remaining, worker.host.pausesOfCaller)
-                // Its entry may be gone, as after a restore.
+                // The lock's entry may be gone, as after a restore.
                 try Task.checkCancellation()
             }
         } catch let error as HoldfastError {

@@ -1,7 +1,7 @@
 package import Holdfast
 package import HoldfastAPI
 
-/// Lets all rules of a namespace meet, on a few short names. The simulator compares each entry with its model of names.
+/// Combines all rules of a namespace on a few short names. The simulator compares each entry with its model of names.
 package final class NameRuleWorkload: Workload {
     package static let survivesRecovery = true
     package static let needsRoot = true
@@ -57,7 +57,7 @@ package final class NameRuleWorkload: Workload {
         try await names.define(policy, replacing: known.version)
     }
 
-    /// Between a claim and its retry the name becomes reserved.
+    /// Retries a claim after its name has become reserved.
     private func retry(in names: UniqueNames, _ worker: Worker) async throws {
         let (name, id) = (choices.name(worker.draw), RequestID("name-\(worker.draw(below: 1 << 40))"))
         let first = try await names.claim(name, for: worker.name, lasting: choices.unit, id: id)
@@ -77,7 +77,7 @@ package final class NameRuleWorkload: Workload {
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
         let names = client.uniqueNames(in: choices.namespace)
-        // It fails until a conversion is done.
+        // A list fails until a conversion is done.
         if try await names.definition() != nil { _ = try await names.list() }
         return nil
     }
@@ -87,7 +87,7 @@ package final class NameRuleWorkload: Workload {
 package struct NameChoices: Sendable {
     package typealias Draw = (_ below: Int) -> Int
 
-    /// The letters of a group are the same or look alike, in some spelling or by some step.
+    /// The letters of one group are equal or look alike, in some spelling or after some normalisation step.
     private static let groups = [
         ["i", "I", "l", "L", "1", "\u{456}", "\u{406}"], ["o", "O", "0", "\u{43E}", "\u{41E}", "\u{3BF}"],
         ["n", "N", "v", "\u{3BD}", "\u{39D}"], ["h", "H", "\u{43D}", "\u{41D}"], ["m", "rn", "M", "RN"],
@@ -103,7 +103,7 @@ package struct NameChoices: Sendable {
     package let namespace: String
     /// Reservations, blocks and quarantines last for one to three of these.
     package let unit: Duration
-    /// The groups of the first and the second letter. They are few, so that names often meet.
+    /// The groups for the first and the second letter of a name. They are few, so that names often collide.
     private let places: [[String]]
 
     package init(namespace: String, unit: Duration, _ draw: Draw) {
@@ -121,7 +121,7 @@ package struct NameChoices: Sendable {
     package func policy(_ draw: Draw) -> NamePolicy {
         var policy = NamePolicy(comparing: Self.steps[draw(Self.steps.count)])
         policy.reserved = (0..<draw(2) * draw(3)).map { _ in name(draw) }
-        // Members reject a word that the steps reject.
+        // Members reject a policy with a reserved word that its steps reject.
         if policy.steps.contains("unicode") {
             policy.reserved.removeAll { $0.unicodeScalars.contains { ["\u{202E}", "\u{2800}"].contains($0) } }
         }
@@ -130,7 +130,7 @@ package struct NameChoices: Sendable {
         return policy
     }
 
-    /// Those of one request.
+    /// The changes of one request.
     ///
     /// - Parameter owned: claims that probably exist.
     package func changes(_ owned: [(name: String, owner: String)], lease: Int64, _ draw: Draw) -> [ClaimChange] {

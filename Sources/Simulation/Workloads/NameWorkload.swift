@@ -3,7 +3,7 @@ package import Holdfast
 /// Reserves, confirms and releases a few names, in any order.
 package final class NameWorkload: Workload {
     private struct Name {
-        /// Its owner has confirmed or reserved it until this time, and has not tried to release it since.
+        /// The claim that its owner has confirmed, or reserved until this time, and has not tried to release since.
         var held: (claim: Claim, until: Duration)?
         /// Owners with a release that may still be applied.
         var releasing: [String] = []

@@ -103,7 +103,7 @@ package final class PartitionWorkload: Workload {
     }
 
     private func takeShifts(_ worker: Worker) async throws {
-        // Some members stay all the time.
+        // Some workers stay all the time.
         let shiftMax: Duration = [.seconds(1), .seconds(10), .seconds(1_000)][worker.draw(below: 3)]
         if shiftMax > .seconds(100), worker.name.utf8.last?.isMultiple(of: 2) == true {
             return try await worker.keep("a member of a group") { try await stay(worker) }
@@ -115,12 +115,13 @@ package final class PartitionWorkload: Workload {
                 worker.host.log("left the group: \(error)")
             }
             try await worker.pause(upTo: shiftMax < .seconds(2) ? .seconds(3) : .seconds(8))
-            // A member that joins makes the others look at their partitions again, which would hide one that has no work.
+            // A worker that joins makes the others look at their partitions again, which would hide one that has no
+            // work.
             while worker.host.isStopping, await hasOwners(worker.client) { try await worker.pause(upTo: .seconds(4)) }
         }
     }
 
-    /// After an outage its work begins again, in new epochs.
+    /// Stays in the group. After an outage the work starts again, in new epochs.
     private func stay(_ worker: Worker) async throws {
         let used = Guarded<[LeaseID: Set<FencingToken>]>([:])
         try await worker.client.partitions(of: "group")

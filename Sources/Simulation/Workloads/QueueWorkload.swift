@@ -7,12 +7,12 @@ internal import HoldfastAPI
 package final class QueueWorkload: Workload {
     private struct Poison: Error {}
 
-    /// The first never gives up on an item.
+    /// The first queue allows so many attempts that it never gives up on an item.
     private static let queues: [(name: Key, attempts: Int)] = [("q/mail", 1_000), ("q/mail/urgent", 3)]
 
     private let host: WorkloadHost
     private let hasOperator: Bool
-    /// Whether the first queue has them.
+    /// Whether the items of the first queue have IDs that the producer chooses.
     private let hasOwnIDs: Bool
     /// The keys that no worker or operator may touch.
     private let settings = Guarded<[Key]>([])
@@ -138,7 +138,7 @@ package final class QueueWorkload: Workload {
                     host.violate(.ownAttempts, "item \(item.id) has attempt \(item.attempt)")
                 }
                 self.note(item, writtenAt: nil)
-                // It does not notice that it has lost the item meanwhile.
+                // The closure does not notice if it loses the item meanwhile.
                 await worker.finishWork(within: .milliseconds(hasOperator ? 2_000 : 500))
                 if item.value.description.hasSuffix("poison") {
                     lastFailure.change { $0 = (item.id, item.attempt, session.lease, host.now) }

@@ -96,7 +96,8 @@ package final class RemovalWorkload: Workload {
             items.sorted() == [name + "-1", name + "-2"], .itemsOnce, "queue \(name) has handed out \(items.sorted())")
     }
 
-    /// Uses the calls that create their own session, and leads an election inside one whose name continues its name.
+    /// Uses the calls that create their own session. Wins two elections at once, where one name is a prefix of the
+    /// other.
     private func useElection(_ name: String, _ worker: Worker) async throws {
         let client = worker.client
         do {

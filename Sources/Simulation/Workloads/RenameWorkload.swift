@@ -3,7 +3,7 @@ package import Holdfast
 /// Renames and transfers four claims, while the rules of their namespace change. No step may add or lose one.
 package final class RenameWorkload: Workload {
     package static let survivesRecovery = true
-    /// Each may have one claim. With two, a rename of one to the other would merge them.
+    /// Each owner may have one claim. With two, a rename of one to the other would merge them.
     private static let owners = ["ann", "bob", "cy", "di", "ed", "flo"]
     private static let values = ["a", "b", "c", "d", "e", "f", "A", "B", "C"]
     private static let count = 4
@@ -27,7 +27,8 @@ package final class RenameWorkload: Workload {
         let names = worker.client.uniqueNames(in: "handles")
         try await worker.takeTurns(every: .milliseconds(500), expecting: [.conflict, .notFound]) {
             guard case .taken(let claim) = try await names.state(of: worker.pick(Self.values)) else { return }
-            // Their pages meet the change. A list fails while the rules change, or if its revision is compacted.
+            // Lists whose pages overlap with the change. A list fails while the rules change, or if its revision is
+            // compacted.
             async let lists = [try? names.list(), try? names.list()].compactMap(\.self)
             switch worker.draw(below: 8) {
             case 0..<4: try await names.rename(claim.value, to: worker.pick(Self.values), of: claim.owner)

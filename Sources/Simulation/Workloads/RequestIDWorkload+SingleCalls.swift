@@ -1,6 +1,6 @@
 package import Holdfast
 
-/// Intentions that are one call each. Several processes repeat them with the same request ID.
+/// Operations that take one call each. Several processes retry them with the same request ID.
 extension RequestIDWorkload {
     private static let namespaces = ["sign-up-users", "sign-up-emails"]
 
@@ -51,14 +51,14 @@ extension RequestIDWorkload {
         }
     }
 
-    /// For calls that a cluster of the previous release rejects.
+    /// Runs `body`, and ignores the error with which a cluster at the previous release's feature level rejects it.
     func afterUpgrade(_ body: () async throws -> Void) async throws {
         do { try await body() } catch let error as HoldfastError where error.lacksFeatureLevel {
             host.logFailure(error)
         }
     }
 
-    /// The model of the log follows the leases of these keys.
+    /// Writes keys with a TTL. The model of the log checks their leases.
     func cache(_ order: Int, _ worker: Worker) async throws {
         let (client, key) = (worker.client.withPrefix("cached/"), Key("\(order % 2)"))
         switch worker.draw(below: 8) {

@@ -84,7 +84,7 @@ package final class RequestIDWorkload: Workload {
         }
     }
 
-    /// Loses a compare-and-set, and repeats it.
+    /// Loses a compare-and-set, and retries it.
     private func book(_ order: Int, _ client: HoldfastClient) async throws {
         if try await client.count("seat").content == 0 { try await client.put("seat", Self.holder) }
         let id = RequestID("book-\(order)")

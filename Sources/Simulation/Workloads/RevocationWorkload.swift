@@ -15,7 +15,7 @@ package final class RevocationWorkload: Workload {
     package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
-        // A change of users has no request ID, so its repetition may find it done.
+        // A change of users has no request ID, so a retry may find it done.
         try await worker.takeTurns(every: .seconds(4), expecting: [.conflict]) {
             let (users, name) = (worker.client.users, "user-\(lastUser.next())")
             let key = Key("private/\(name)")
@@ -51,7 +51,8 @@ package final class RevocationWorkload: Workload {
         }
     }
 
-    /// The name gets a new user. The model says whether its write is taken for a repetition of the old user's.
+    /// Creates a new user with the old user's name. The model checks that its write is not taken for a retry of the old
+    /// user's.
     private func passName(_ key: Key, of name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
         let (users, id) = (worker.client.users, RequestID("install"))
         try await user.put(key, "installed", id: id)
@@ -62,7 +63,7 @@ package final class RevocationWorkload: Workload {
         configuration.user = .init(name, password: "second")
         try await HoldfastClient.connected(with: configuration) { _ = try await $0.put(key, "installed", id: id) }
         if (try? await user.get(key)) != nil { host.violate(.permission, "a login has passed to the new user \(name)") }
-        // The simulation has no TLS, so nobody has these.
+        // Invented certificates: the simulation has no TLS, so no client uses them.
         do throws(HoldfastError) {
             _ = try await worker.client.change(.certificatesAccept, .invented(for: name + "-kept", of: name))
             _ = try await worker.client.change(.certificatesRevoke, .invented(for: name))
@@ -76,7 +77,7 @@ package final class RevocationWorkload: Workload {
         let (began, pauses, key) = (host.now, host.pausesOfCaller, Key("private/\(name)"))
         let hasChanged = Guarded(false)
         func isCalm() -> Bool {
-            // Clearing the tokens is how an operator ends such renewals. A member follows it within a second.
+            // An operator ends such renewals by clearing the auth tokens. A member reacts to that within a second.
             host.calmSince.map { $0 + .seconds(2) < began } == true && host.pausesOfCaller == pauses
                 && !host.hasTinyStore && host.lastClearOfTokens.map { $0 + .seconds(1) > began } != true
         }
@@ -97,13 +98,13 @@ package final class RevocationWorkload: Workload {
         host.violate(.leftBehind, "the session of \(name) has ended after its new password, and left its key")
     }
 
-    /// The user lacks its role while it resigns, and leads again when it has it back.
+    /// The user lacks its role while it resigns, and wins the election again when it has the role back.
     private func resignWithoutPermission(as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
         let (users, election) = (worker.client.users, Key("private/\(name)/leader"))
         try await users.grantPermission(.readAndWrite, on: .prefix(Key("\(election)/")), to: name)
         try await user.withSession { [host] session in
             let first = Guarded<FencingToken?>(nil)
-            // The revocation has a task of its own, because it must not carry the leader's token.
+            // The revocation has a task of its own, because it must not carry the winner's token.
             try await withThrowingTaskGroup(of: Void.self) { group in
                 group.addTask {
                     try await session.withLeadership(of: election, announcing: "") { leadership in
@@ -131,7 +132,8 @@ package final class RevocationWorkload: Workload {
         }
     }
 
-    /// The user can still renew its lease, but would not notice the deletion of its key. So it must stop leading.
+    /// The user can still renew its lease, but would not notice the deletion of its key. So it must stop acting as the
+    /// election's winner.
     private func leadWithoutReading(as name: String, _ user: HoldfastClient, _ worker: Worker) async throws {
         let (users, election, isLeading) = (worker.client.users, Key("private/\(name)/leader"), Guarded(false))
         try await users.grantPermission(.readAndWrite, on: .prefix(Key("\(election)/")), to: name)
@@ -219,7 +221,7 @@ package final class RevocationWorkload: Workload {
 }
 
 extension ClientCertificate {
-    /// One that begins in the future, and whose key follows from a text.
+    /// A certificate that is valid only in the future, and whose key is derived from `text`.
     package static func invented(for text: String, of user: String = "") -> ClientCertificate {
         var certificate = ClientCertificate()
         (certificate.user, certificate.keyHash) = (user, SHA256.of(Array(text.utf8)).bytes)

@@ -51,7 +51,8 @@ package final class SharedLockWorkload: Workload {
         }
     }
 
-    /// Nil if the call has lost its key while it waited: its lease has ended, or a member has ended an earlier attempt with the same key.
+    /// Makes a call that waits. Returns nil if the call has lost its key meanwhile: its lease has ended, or a member
+    /// has ended an earlier attempt with the same key.
     private func wait<Request, Response>(
         _ method: Method<Request, Response>, _ request: Request, _ worker: Worker
     ) async throws(HoldfastError) -> Response? {
@@ -82,7 +83,7 @@ package final class SharedLockWorkload: Workload {
             }
             _ = try await worker.client.ask(.electionObserve, question)
         } catch {
-            // etcd's errors for a leader that is gone have no code.
+            // etcd's errors for an election's winner that is gone have no code.
             if session.remaining == .zero { return }
             throw error
         }

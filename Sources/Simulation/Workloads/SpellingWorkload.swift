@@ -4,7 +4,7 @@ package import Holdfast
 package final class SpellingWorkload: Workload {
     package static let survivesRecovery = true
 
-    /// For each step: lists of spellings that it makes one name.
+    /// For each normalisation step: lists of spellings that it maps to one name.
     private static let same: [(step: String, names: [[String]])] = [
         (
             "unicode",
@@ -65,7 +65,7 @@ package final class SpellingWorkload: Workload {
         guard let before, before.version == (try await names.definition())?.version else { return }
         for (step, lists) in Self.same where before.policy.steps.contains(step) {
             for spellings in lists {
-                // Swift's strings are equal in some of these spellings.
+                // Compares bytes, because Swift's strings treat some of these spellings as equal.
                 let owned = claims.filter { claim in spellings.contains { $0.utf8.elementsEqual(claim.value.utf8) } }
                 guard owned.count > 1 else { continue }
                 host.violate(

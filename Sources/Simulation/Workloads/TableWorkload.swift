@@ -9,7 +9,7 @@ package final class TableWorkload: Workload {
     package static let needsRoot = true
     private let host: WorkloadHost
     private let lastValue = Guarded(0)
-    /// By revision and compacted revision.
+    /// The members' hashes, by revision and compacted revision.
     private let hashes = Guarded<[[Int64]: UInt32]>([:])
 
     package init(_ host: WorkloadHost) { self.host = host }

@@ -1,9 +1,11 @@
 package import Holdfast
 internal import HoldfastAPI
 
-/// A tenant with a quota of two keys replaces the items of a queue, and leaves their marks behind. Marks pass a quota, but must not grow without a bound.
+/// A tenant with a quota of two keys replaces the items of a queue, and leaves their marks behind. Marks are exempt
+/// from quotas, but must not grow without limit.
 ///
-/// A second tenant uses all registries, while its quota changes. The model of the history checks what that quota counts and rejects.
+/// A second tenant uses all registries, while its quota changes. The model of the history checks what that quota counts
+/// and rejects.
 package final class TenantWorkload: Workload {
     private static let keysMax = 2
     /// An item and its marks.

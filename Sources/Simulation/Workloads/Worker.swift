@@ -1,9 +1,9 @@
 internal import Determinism
 package import Holdfast
 
-/// One run of a client process.
+/// One run of a client process of a workload, from its start until it is killed.
 package struct Worker: Sendable {
-    /// The same for each run of the process.
+    /// The process's name, which stays the same when it is restarted.
     package let name: String
     package let client: HoldfastClient
     /// For what only root may do. The other client may have a user with fewer permissions.
@@ -27,7 +27,7 @@ package struct Worker: Sendable {
         try await client.clock.sleep(for: time * draw(below: 1_000) / 1_000)
     }
 
-    /// The same, also in a cancelled task.
+    /// Like `pause(upTo:)`, but also sleeps in a cancelled task.
     package func finishWork(within time: Duration) async {
         await withoutCancellation { try? await pause(upTo: time) }
     }

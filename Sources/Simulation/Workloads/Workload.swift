@@ -27,7 +27,7 @@ package protocol Workload: Sendable {
     /// Checks what a backup or a mirror has.
     func check(_ copy: RecoveredCopy)
 
-    /// The clients go on with this copy; nil for an empty cluster.
+    /// Called when the clients continue with this copy; nil for an empty cluster.
     func goOn(with copy: RecoveredCopy?)
 }
 
@@ -38,7 +38,7 @@ package struct RecoveredCopy: Sendable {
     package var revision: Revision
     /// The keys, with the revisions of their last changes.
     package var keys: [Key: Revision]
-    /// It has all writes that were acknowledged before this time, and none that were sent after the other.
+    /// The copy has all writes that were acknowledged before `keepsBefore`, and none that were sent after `lacksAfter`.
     package var keepsBefore: Duration?
     package var lacksAfter: Duration?
 

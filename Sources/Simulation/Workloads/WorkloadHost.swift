@@ -31,7 +31,7 @@ package protocol WorkloadSite: Sendable {
     var requestBytesMax: Int? { get }
     /// When users or roles last changed, which makes clients log in again; nil if that is not known.
     var lastChangeOfUsers: Duration? { get }
-    /// When an operator last removed the login tokens; nil if that is not known.
+    /// When an operator last removed the auth tokens; nil if that is not known.
     var lastClearOfTokens: Duration? { get }
     /// When a workload last ended the calls that wait at a member; nil if no check depends on that.
     var lastClearOfWaits: Guarded<Duration>? { get }
@@ -42,7 +42,8 @@ package protocol WorkloadSite: Sendable {
     /// Whether the cluster has the newest feature level from the start.
     var hasNewestLevel: Bool { get }
 
-    /// Whether the promises of such a workload hold now. If not, it runs for the other checks of the site.
+    /// Whether the guarantees that this workload checks apply now. If not, it runs only to create load for other
+    /// checks.
     func keepsPromises(of type: any Workload.Type) -> Bool
     /// The phase so far, between beginnings and ends of faults, that contains this time. Nil unless a quorum is known to be healthy in it.
     func healthyPhase(at time: Duration) -> ClosedRange<Duration>?
@@ -55,9 +56,9 @@ package protocol WorkloadSite: Sendable {
     /// The seed of the random stream with this name.
     func seed(named name: String) -> UInt64
     func violate(_ promise: Promise, _ finding: String)
-    /// Notes an operation that has completed.
+    /// Records an operation that has completed.
     func log(_ text: @autoclosure () -> String)
-    /// Notes one that has failed, as faults may make it.
+    /// Records an operation that has failed, which faults may cause.
     func logFailure(_ error: any Error)
 }
 

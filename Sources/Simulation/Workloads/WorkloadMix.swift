@@ -48,7 +48,7 @@ package struct WorkloadMix: Sendable {
             })
     }
 
-    /// A workload whose promises no longer hold may meet any error, and is started again.
+    /// Runs a workload. One whose guarantees no longer apply may fail with any error, and is then restarted.
     private static func keepRunning(_ workload: any Workload, _ worker: Worker) async throws {
         while true {
             do {
@@ -71,7 +71,8 @@ package struct WorkloadMix: Sendable {
         }
     }
 
-    /// One lease with a TTL of minutes makes the wait after a restore as long. An operator ends it once all workers must have stopped.
+    /// One lease with a TTL of minutes makes the wait after a restore last that long. So an operator ends the wait once
+    /// all workers must have stopped.
     private func finishRecovery(_ client: HoldfastClient) async {
         guard let listing: LockListing = try? await client.ask(.inspectLocks, InspectRequest()),
             listing.recoveryMilliseconds > 0

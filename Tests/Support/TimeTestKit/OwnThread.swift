@@ -35,7 +35,7 @@ extension Task where Failure == any Error {
         Task(executorPreference: ThreadExecutor(), operation: body)
     }
 
-    /// The same without the task-local values of the caller, such as the locks that it holds.
+    /// Starts such a task without the task-local values of the caller, such as the locks that it holds.
     public static func detachedOnOwnThread(
         _ body: sending @escaping @isolated(any) () async throws -> Success
     ) -> Task {

@@ -7,7 +7,7 @@ guard words.count > 3, let count = Int(words[2]) else {
 }
 let (isQueue, name, endpoints) = (words[0] == "queue", words[1], Array(words[3...]))
 try await withThrowingTaskGroup(of: Void.self) { [isQueue, name, endpoints, count] workers in
-    // Each member of a group follows its whole table, which is too much for a thousand in one process.
+    // Each worker of a group follows the group's whole table, which is too much for a thousand in one process.
     for _ in 0..<(isQueue ? count : min(count, 100)) {
         workers.addTask {
             try await HoldfastClient.connected(to: endpoints) { client in

@@ -74,11 +74,11 @@ public struct Anomaly: Hashable, Sendable {
     public var explanation: String
     /// The fewest operations that prove the anomaly, in order of time.
     public var operations: [Operation]
-    /// The same for the workload `lock`.
+    /// The events that prove the anomaly, in the workload `lock`.
     public var events: [LockEvent]
-    /// The same for the workloads that use the client library.
+    /// The events that prove the anomaly, in the workloads that use the client library.
     public var workloadEvents: [WorkloadEvent]
-    /// The same for the workload `program`.
+    /// The events that prove the anomaly, in the workload `program`.
     public var programEvents: [ProgramEvent]
     /// The faults of members that may have caused it.
     public var faults: [FaultRecord] = []

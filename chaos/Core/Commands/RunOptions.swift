@@ -50,7 +50,7 @@ public struct RunOptions: Hashable, Sendable {
     /// The user's program and its arguments, for the workload `program`.
     public var program: [String] = []
     public var copies = 3
-    /// The program or shell command that decides at the end.
+    /// The program or shell command of `--check`, whose exit code at the end decides the result.
     public var check: String?
 
     public init() {}
@@ -114,7 +114,8 @@ public struct RunOptions: Hashable, Sendable {
     }
 
     public var schedule: FaultSchedule {
-        // A lock passes on only while the cluster works, so the copies of a program have their faults alone at first.
+        // A lock changes hands only while the cluster works. So at first only the copies of a program have faults, and
+        // the members none.
         let hitsCopies = workload == .program && nemeses.contains(where: CopyFaultPlan.nemeses.contains)
         return FaultSchedule(
             seed: seed ?? 0, nemeses: nemeses, milliseconds: faultMilliseconds, electionTimeout: Self.electionTimeout,

@@ -4,8 +4,9 @@ public import LocalCluster
 ///
 /// Registers have the operations of Knossos's model `cas-register`, and lists those of Elle's `list-append`.
 ///
-/// That model has one register, and accepts a read of `nil` in every state. So the registers follow each other in time, each begins with a
-/// write of `:absent`, and each value names its key. `jepsen.independent` cannot split them, because it needs map entries, which EDN lacks.
+/// Knossos's model has one register, and accepts a read of `nil` in every state. So the registers follow each other in
+/// time, each begins with a write of `:absent`, and each value names its key. `jepsen.independent` cannot split them,
+/// because it needs map entries, which EDN lacks.
 public struct JepsenHistory {
     private struct Call {
         var client: Int
@@ -120,7 +121,7 @@ public struct JepsenHistory {
             switch operation.outcome {
             case .written: break
             case .read(let reading, _): call = read(reading)
-            // Knossos ignores what has failed, but the response has a value that must be current.
+            // Knossos ignores failed operations, but this response contains a value that must be current.
             case .rejected(let reading, _):
                 let observed = read(reading)
                 call.type = "fail"

@@ -20,7 +20,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
     /// Copies of the user's program. See ``ProgramChecker``.
     case program
 
-    /// Those that need nothing from the user.
+    /// The workloads that need no program from the user.
     public static let builtIn = allCases.filter { $0 != .program }
 
     /// The workloads of whole simulations that it runs, with their own checks: empty for all of them, nil if `chaos` has a checker for it.

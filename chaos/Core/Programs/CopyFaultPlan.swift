@@ -5,17 +5,17 @@ public struct CopyFaultPlan: Sendable {
     /// All times are in milliseconds.
     public struct Fault: Hashable, Sendable {
         public var nemesis: Nemesis
-        /// Since the end of the last fault.
+        /// The time since the end of the last fault.
         public var delay: Int
-        /// For a copy that is inside no resource.
+        /// The fault's duration, if it hits a copy that is inside no resource.
         public var duration: Int
-        /// Whether it prefers a copy that is inside a resource.
+        /// Whether the fault prefers a copy that is inside a resource.
         public var seeksHolder: Bool
         /// Selects one of several copies.
         public var choice: Int
     }
 
-    /// The nemeses that affect copies too. A pause finds the most, so it comes first.
+    /// The nemeses that affect copies too. A pause finds the most bugs, so it comes first.
     static let nemeses: [Nemesis] = [.pause, .kill, .partition]
     /// A holder stays paused or cut off until ``afterHandover`` after another copy has entered its resource, but at most this long.
     public static let holderTimeMax = 20_000

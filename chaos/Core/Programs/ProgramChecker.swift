@@ -8,7 +8,7 @@
 public struct ProgramChecker {
     private typealias Period = ProgramTimeline.Period
 
-    /// In nanoseconds.
+    /// How long a resumed copy has to notice that it has lost its resource, in nanoseconds.
     public static let grace: UInt64 = 3_000_000_000
 
     /// A fault that has ended this long before a copy entered may still have cost it its session.
@@ -106,6 +106,6 @@ public struct ProgramChecker {
         anomalies.append(anomaly)
     }
 
-    /// The latest ones, for each copy and for the members.
+    /// The maximum number of faults in a proof, for each copy and for the members. The latest ones are kept.
     private static let causesMax = 3
 }

@@ -44,7 +44,7 @@ struct ProgramSummary: Hashable, Sendable {
         return gaps.map { Verdict.gap + $0 }
     }
 
-    /// For the last line of a run.
+    /// A summary for the last output line of a run.
     var text: String {
         let checked = check.map { $0.exitCode == 0 ? ", --check passed" : ", --check failed" } ?? ""
         return "\(CountText.text(options.copies, "copy", "copies")), \(CountText.text(entries, "entry", "entries")),"

@@ -2,7 +2,7 @@
 struct TimeAxis: Hashable, Sendable {
     static let left = 72
     static let wide = 1_000
-    /// For a phone.
+    /// The width of a chart on a phone.
     static let narrow = 304
 
     var right = wide

@@ -1,6 +1,6 @@
 /// The longest time without any response from the cluster.
 public struct Availability: Hashable, Sendable {
-    /// Nanoseconds.
+    /// The length of that time, in nanoseconds.
     public var longestGap: UInt64 = 0
     /// The start of this time, in nanoseconds since the start of the run.
     public var gapStart: UInt64 = 0

@@ -68,7 +68,7 @@ public struct RunResult: Hashable, Sendable {
 
     private static func problems(of history: History, responded: Int) -> [String] {
         let missed = history.options.nemeses.flatMap { Self.missed(by: $0, in: history) }
-        // A user's program has no minimum of requests, and the members' data is its own business.
+        // A user's program need not make a minimum number of requests, and `chaos` does not check its data.
         guard history.options.workload != .program else { return missed }
         var problems: [String] = []
         if responded < responsesMin {
@@ -121,7 +121,8 @@ public struct RunResult: Hashable, Sendable {
         guard !hit.isEmpty else {
             return ["\(Verdict.gap)the nemesis \(nemesis.rawValue) injected no fault. Use a longer --time."]
         }
-        // A user's program meets the members' faults in a short window, where one often removes the leader that another waits for.
+        // With a user's program the members' faults fall into a short time, in which one fault often removes the leader
+        // that another one waits for.
         guard history.options.workload != .program else { return [] }
         let missed = history.options.schedule.targetsDue(of: nemesis).filter {
             !hit.contains($0) && ($0 != .follower || history.options.members > 1)

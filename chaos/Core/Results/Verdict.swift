@@ -23,7 +23,7 @@ public enum Verdict: String, Comparable, Sendable, CustomStringConvertible {
 
     var title: String { rawValue.prefix(1).uppercased() + rawValue.dropFirst() }
 
-    /// The class in a report.
+    /// The CSS class in a report.
     var style: String {
         switch self {
         case .pass: "good"

@@ -33,7 +33,7 @@ final class ProgramCopies: WorkloadRunner {
     private var events: [ProgramEvent] = []
     private var entries = 0
     private var hasWarned = false
-    /// Copies that have exited with an error; nil once a copy has been seen to work.
+    /// Copies that have exited with an error; nil once a copy has run successfully.
     private var failed: Set<Int>? = []
     private(set) var failure: String?
 

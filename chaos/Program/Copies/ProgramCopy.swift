@@ -20,9 +20,9 @@ final class ProgramCopy {
     private var restartAt: UInt64?
     /// The start of a line that is not complete.
     private var partial: [UInt8] = []
-    /// Nothing that was not noticed yet has happened before this time.
+    /// The time of the last poll. Every event that has not been noticed yet happened after it.
     private var lastLook: UInt64 = 0
-    /// The processes that it had when it last entered a resource, and that may have printed that.
+    /// The copy's processes when it last entered a resource, any of which may have printed the `enter` line.
     private var witnesses: [ProcessIdentity] = []
     /// How many bytes each process had written before the lines that have not been read yet, and when to count them again.
     private var written: (bytes: [ProcessIdentity: Int], nextCount: UInt64) = ([:], 0)
@@ -89,7 +89,7 @@ final class ProgramCopy {
         if inside.isEmpty {
             witnesses = []
         } else if hasEntered {
-            // A worker that has been silent lately, or a `sleep`, has not printed the line.
+            // Only a process that has written something lately can have printed the line.
             witnesses = Self.bytesWritten(by: process)
                 .filter { $0.value == .max || $0.value - (written.bytes[$0.key] ?? 0) >= "enter r\n".utf8.count }.map(
                     \.key)

@@ -2,7 +2,7 @@ internal import Guards
 internal import LinuxSystem
 internal import LocalCluster
 
-/// A process of the user with all that it starts. They end when this object or `chaos` ends.
+/// A process of the user's program, with all its descendants. They end when this object or `chaos` ends.
 ///
 /// They write to a pipe, because a shell empties a file when it opens `/dev/stderr` with `>`.
 final class UserProcess {
@@ -10,7 +10,7 @@ final class UserProcess {
     private static let readBytesMax = 1 << 20
     /// Later output is checked, but not stored.
     private static let logBytesMax = 1 << 30
-    /// A process of another user cannot be killed.
+    /// The time limit for killing, because a process of another user cannot be killed.
     private static let killNanosecondsMax: UInt64 = 5_000_000_000
 
     let program: GuardedProgram
@@ -66,7 +66,7 @@ final class UserProcess {
     }
 
     func kill() {
-        // So that no process reacts to the end of another.
+        // Stops all processes first, so that none reacts to the end of another.
         send(.stop)
         send(.kill)
         let deadline = Clocks.monotonic() + Self.killNanosecondsMax

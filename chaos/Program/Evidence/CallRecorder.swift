@@ -53,7 +53,8 @@ private final class RecordedCall: CallObservation {
         }
     }
 
-    /// Nil unless it is a linearizable read of keys, or writes one whose versions are read from the members at the end.
+    /// The event to record for a response. Nil unless the call is a linearizable read of keys, or writes a key whose
+    /// versions are read from the members at the end.
     private func kind(of response: [UInt8]) throws -> WorkloadEvent.Kind? {
         switch call.method {
         case .kvRange where try !RangeRequest(decoding: call.message, limits: .response).serializable:

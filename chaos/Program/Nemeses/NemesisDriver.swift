@@ -101,7 +101,8 @@ final class NemesisDriver {
         reportNetwork()
     }
 
-    /// Other nemeses can keep the cluster without a leader for long, and a run in which one never hits the leader is inconclusive.
+    /// How long a fault waits for its target. Other nemeses can keep the cluster without a leader for a long time, and
+    /// a run in which a nemesis never hits the leader is inconclusive.
     private func patience(for plannedFault: PlannedFault) -> UInt64 {
         let hasHitLeader = records.contains { $0.nemesis == plannedFault.nemesis && $0.target == .leader }
         return plannedFault.target == .leader && !hasHitLeader ? 3 * Self.timeLimit : Self.timeLimit

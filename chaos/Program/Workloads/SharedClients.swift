@@ -6,7 +6,7 @@ internal import Workloads
 final class SharedClients: WorkloadSite {
     /// The number of the client whose task runs.
     @TaskLocal private static var caller = 1
-    /// Less than ``LibraryClients`` waits.
+    /// Shorter than the time that ``LibraryClients`` waits.
     private static let finishingTimeMax = Duration.seconds(50)
 
     private let context: WorkloadContext
@@ -80,7 +80,7 @@ final class SharedClients: WorkloadSite {
         return start...now
     }
 
-    /// The members' histories are compared at the end.
+    /// No compactions, because the members' whole histories are compared at the end.
     var allowsCompaction: Bool { false }
 
     func seed(named name: String) -> UInt64 { name.utf8.reduce(context.seed) { $0 &* 31 &+ UInt64($1) } }

@@ -71,7 +71,7 @@ struct ClientLink: ~Copyable {
         let start = Clocks.monotonic()
         let method = methods[path] ?? connection.method(path)
         methods[path] = method
-        // One reading of the clock for both, or the call would end before `deadline` and not count as timed out.
+        // Reads the clock only once. Otherwise the call would end before `deadline`, and not count as timed out.
         let timeout = deadline.nanoseconds > start ? deadline.nanoseconds - start : 1
         guard let id = connection.call(method, message, metadata: metadata, timeoutNanoseconds: timeout, now: start)
         else { return .failed(CallError(.disconnected("it accepts no further requests"), reach: .notProcessed)) }

@@ -11,7 +11,7 @@ public struct MemberReport: Sendable, Equatable {
     public var members: [Member]
     /// Whether the member has served a linearizable read since it last started to respond.
     public var servesReads: Bool
-    /// Whether the member has responded, but tells its status only after a login.
+    /// Whether the member has responded, but reports its status only after a login.
     var needsLogin = false
 
     public init(

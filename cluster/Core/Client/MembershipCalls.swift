@@ -24,7 +24,7 @@ public struct MembershipCalls: Sendable {
         (self.others, self.peerURL, self.credentials) = (others, peerURL, credentials)
     }
 
-    /// Returns the members once the goal is reached. The error is the most telling one of the attempts.
+    /// Returns the members once the goal is reached. Otherwise throws the most informative error of all attempts.
     @discardableResult
     public func reach(_ goal: Goal, within time: Duration = .seconds(60)) throws(CallError) -> [Member] {
         let deadline = Deadline(after: time)

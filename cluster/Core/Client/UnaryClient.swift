@@ -11,9 +11,10 @@ internal import Protobuf
 public final class UnaryClient {
     /// The limits of a client, with their units.
     public struct Limits: Sendable {
-        /// The time limit for connecting, if the call's own timeout is not shorter. Beyond: ``CallError/Cause/rejected(_:)``.
+        /// The time limit for connecting, if the call's own timeout is not shorter. Exceeding it gives
+        /// ``CallError/Cause/rejected(_:)``.
         public var connectTimeout = Duration.seconds(1)
-        /// The maximum size of a response. Beyond: ResourceExhausted.
+        /// The maximum size of a response. A larger one fails with ResourceExhausted.
         public var responseBytesMax = 64 << 20
 
         public init() {}

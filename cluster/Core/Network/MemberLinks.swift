@@ -36,7 +36,7 @@ public struct MemberLinks: Sendable {
         arguments.removeFirst()
     }
 
-    /// There are none if the state cannot be read.
+    /// Reads the current faults. Returns none if the state cannot be read.
     public func read() -> Faults {
         let state = try? ClusterDirectory(try Directory.open(directory), shownPath: directory).readState()
         return Faults(member: member, state: state)

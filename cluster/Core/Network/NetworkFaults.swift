@@ -18,7 +18,7 @@ public struct NetworkFaults: Hashable, Sendable {
         (self.groups, self.delays) = (groups, delays)
     }
 
-    /// The same for members that reach each other. `member` is nil for one that was added by hand.
+    /// A number that is equal for members that reach each other. `member` is nil for a member that was added by hand.
     func side(of member: Int?) -> Int { groups.firstIndex { member.map($0.contains) ?? false } ?? groups.count }
 
     /// The delay of messages between two members; nil if they are lost.

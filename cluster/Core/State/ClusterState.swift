@@ -3,7 +3,7 @@ public struct ClusterState: Hashable, Sendable {
     public var layout: ClusterLayout
     /// Nil after a regular stop.
     public var supervisor: ProcessIdentity?
-    /// The next supervisor starts without them.
+    /// The injected network faults. The next supervisor starts without them.
     public var faults = NetworkFaults()
     private var processesByNumber: [Int: ProcessIdentity] = [:]
 

@@ -51,7 +51,7 @@ public enum MembershipCommand {
     {
         let cluster = try RunningCluster(in: data)
         let (layout, (view, membership)) = (cluster.state.layout, try cluster.look(credentials))
-        // The leader of a removal that was interrupted has a successor by now.
+        // If an earlier `remove leader` was interrupted, another member is the leader by now.
         if selector == .leader, let removed = view.rows.first(where: { $0.spec != nil && !$0.isListed }) {
             let command = ClusterCommand.commandLine("remove \(removed.name)", data: data)
             throw CommandError("the removal of \(removed.name) is not complete; first run: \(command)")

@@ -4,7 +4,7 @@ internal import LinuxSystem
 /// Watches the members that were added by hand. The supervisor shows them, but does not run them.
 final class OtherMembers {
     private var watched: [(member: Member, watcher: MemberWatcher?)] = []
-    /// Stopped, but their threads may still wait for a response.
+    /// Watchers that were stopped, but whose threads may still wait for a response.
     private var retired: [MemberWatcher] = []
 
     func update(_ members: [Member], _ credentials: Credentials?) {

@@ -28,7 +28,7 @@ final class Supervisor {
     private let credentials: Credentials?
     private var members: [SupervisedMember]
     private let others = OtherMembers()
-    /// As it was last reported.
+    /// The member list that the cluster last reported.
     private var membership: Membership?
     private var state: ClusterState
     private var isReady = false

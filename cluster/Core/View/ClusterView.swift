@@ -5,7 +5,7 @@ internal import EtcdAPI
 public struct ClusterView: Hashable, Sendable {
     public let rows: [MemberRow]
     public let leadership: KnownLeader?
-    /// Whether members respond, but none tells its status without a login.
+    /// Whether members respond, but none reports its status without a login.
     let needsLogin: Bool
     /// One sentence for each injected fault of the network.
     private var networkFaults: [String] = []

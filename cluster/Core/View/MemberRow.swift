@@ -13,7 +13,7 @@ public struct MemberRow: Hashable, Sendable {
     var isListed = true
     /// Whether the member counts for the quorum.
     var isVoter = true
-    /// The same for members that reach each other.
+    /// A number that is equal for members that reach each other.
     var side = 0
     /// What else matters about the member, such as `cut off`.
     var notes: [String] = []

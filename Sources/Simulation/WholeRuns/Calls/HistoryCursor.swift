@@ -4,7 +4,7 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// Follows the model of a cluster across restores and takeovers. Unchecked: a simulation has one thread.
+/// Follows the model of a cluster across restores and takeovers. Unchecked `Sendable`: a simulation has one thread.
 final class HistoryCursor: @unchecked Sendable {
     /// The model's keys in each history so far, the current one last.
     private var known: [KeyVersions] = []

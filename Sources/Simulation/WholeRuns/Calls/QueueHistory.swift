@@ -3,7 +3,8 @@ internal import MVCC
 internal import Simulation
 internal import Workloads
 
-/// Checks each change of the keys of one queue against what the closures of its workers have done. Unchecked: a simulation has one thread.
+/// Checks each change of the keys of one queue against what the closures of its workers have done. Unchecked
+/// `Sendable`: a simulation has one thread.
 final class QueueHistory: @unchecked Sendable {
     /// What has ended an attempt in the store.
     enum Ending: Equatable {
@@ -16,7 +17,7 @@ final class QueueHistory: @unchecked Sendable {
         case released(attempts: Int64)
     }
 
-    /// One run of a worker's closure. Unchecked: a simulation has one thread.
+    /// One run of a worker's closure. Unchecked `Sendable`: a simulation has one thread.
     final class Attempt: @unchecked Sendable {
         let item: QueueItem
         /// The time for which the item must wait after a failure.

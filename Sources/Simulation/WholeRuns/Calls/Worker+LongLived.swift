@@ -87,7 +87,7 @@ extension Worker {
     }
 }
 
-/// Unchecked: the closure runs once while its caller waits, and the result is read after that.
+/// Unchecked `Sendable`: the closure runs once while its caller waits, and the result is read after that.
 private final class ChildCall<Success>: @unchecked Sendable {
     /// Set to nil after it has run, because the task may outlive the closure's scope by a moment.
     private var call: (() async throws -> Success)?

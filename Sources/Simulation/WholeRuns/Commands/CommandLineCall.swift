@@ -1,7 +1,7 @@
 internal import Holdfast
 internal import ResponseChecks
 
-/// A command line, and how it may end. Unchecked: a simulation has one thread.
+/// A command line, and how it may end. Unchecked `Sendable`: a simulation has one thread.
 struct CommandLineCall: @unchecked Sendable {
     struct Ending {
         var code: Int32

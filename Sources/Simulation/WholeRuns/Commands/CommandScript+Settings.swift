@@ -144,7 +144,7 @@ extension CommandScript {
         try await change(["unique", "remove", name, "--force"])
     }
 
-    /// `quota list` shows the state of one member, which may be an earlier one.
+    /// Sets a user's quota. `quota list` shows the state of one member, which may be stale.
     private func setQuotaOfUser() async throws {
         try await change(["quota", "set", "user", name, "--watchers=7"])
         try await listQuotas { result in

@@ -164,7 +164,7 @@ extension CommandWorkload {
 }
 
 extension Coordination.Claim {
-    /// What JSON and tables both show.
+    /// The fields that both JSON and tables show.
     var json: [String: String] {
         ["value": record.original.string, "owner": record.owner.string, "token": "\(record.token.number)"]
     }

@@ -8,7 +8,7 @@ internal import Workloads
 
 /// K10: runs commands of `holdfast` as short-lived clients, and compares their output and exit code with the model.
 final class CommandWorkload: ModelWorkload {
-    /// The error codes that `ResponseChecker` checks, and that count as an outage here.
+    /// The error codes that count as an outage. `ResponseChecker` checks that a fault explains them.
     private static let outages: Set<HoldfastError.Code> = [
         .timedOut, .unavailable, .resourceExhausted, .cancelled, .sessionExpired, .requestForgotten, .applied,
         .permissionDenied, .unsupported,

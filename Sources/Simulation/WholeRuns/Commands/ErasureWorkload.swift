@@ -12,7 +12,8 @@ internal import Workloads
 final class ErasureWorkload: ModelWorkload {
     static let needsRoot = true
     static let lines = [["compaction", "--physical", "--audit"], ["topic", "erase"]]
-    /// The workloads that can run beside it. Others expect the audit records, quarantines and stored results of what they have deleted.
+    /// The workloads that can run beside this one. The others expect audit records, quarantines and stored results to
+    /// outlast what they have deleted.
     static let company: Set = ["erasure", "lock", "election", "partition", "bank", "topic", "feed", "cache"]
 
     private static let prefix = "erasure/"

@@ -7,9 +7,9 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// What a call has returned, and what it has left.
+/// Checks of what a call has returned, and of the entries and leases that it has left behind.
 extension HoldCall {
-    /// The holds of the same resource around this call.
+    /// The enclosing calls that hold the same resource as this call.
     private var conflicts: [Held] { outer.filter { request.names.contains($0.name) } }
 
     private var isTakenInSession: Bool {
@@ -31,7 +31,7 @@ extension HoldCall {
                 return result.error == nil && run.timeLeft == .zero && request.ownSession == nil
                     ? "succeeds without its session" : nil
             }
-            // The cluster has not confirmed the write with the release.
+            // The body succeeded, but the cluster has not confirmed the write that was attached to the release.
             if run.written != nil, run.result.error == nil, let error, request.call != .campaign {
                 if error.kind == .lost ? mayBeLost(run.held, history) : observed.isExcused(error, since: start) {
                     return nil
@@ -59,7 +59,7 @@ extension HoldCall {
         }
     }
 
-    /// For a call whose body has not run.
+    /// Whether the model justifies the result of a call whose body has not run.
     private func isJustified(_ result: Result<Int?, any Error>, _ history: CommittedHistory) -> Bool {
         guard let failure = result.error else {
             return (try? result.get()) == nil && request.call == .tryLock && !isTakenInSession
@@ -118,7 +118,7 @@ extension HoldCall {
         return left.isEmpty ? nil : "has left \(left.map(\.text))"
     }
 
-    /// The next holder waits for the delay exactly if a loss has cut the work short.
+    /// The next holder must wait for the lock delay if, and only if, the loss of the lock interrupted the body.
     func findingAboutDelay(_ history: CommittedHistory) -> String? {
         guard let run = lastRun.value else { return nil }
         let commands = start.window.lockCommands.map(\.command)
@@ -150,7 +150,8 @@ extension HoldCall {
         return nil
     }
 
-    /// The write of a body is applied if the call succeeds, never if it says otherwise, and in the entry that releases.
+    /// The body's write must be applied if the call succeeds, and not if the call fails as not applied. It must be in
+    /// the entry that releases the lock.
     func findingAboutWrite(_ result: Result<Int?, any Error>, _ history: CommittedHistory) -> String? {
         guard let run = lastRun.value, let written = run.written, let token = run.held.first?.token.number else {
             return nil
@@ -174,8 +175,8 @@ extension HoldCall {
         return nil
     }
 
-    /// Without a disturbance a call is two requests and two log entries: Take and Release.
-    /// A wait that outlasts the Take adds only reads, and so does work that lasts long enough to be watched.
+    /// Without a disturbance, a call must take two requests and two log entries: Take and Release. A wait after the
+    /// Take may add only reads, and so may a body that runs long enough for the client to watch its entry.
     func findingAboutBudget(_ result: Result<Int?, any Error>, _ reports: [CallReport], _ history: CommittedHistory)
         -> String?
     {
@@ -194,7 +195,7 @@ extension HoldCall {
         let calls = reports.map(\.method).filter { path in !reads.contains { $0.path == path } }
         guard calls == [AnyMethod.locksTake.path, AnyMethod.locksRelease.path] else { return "has called \(calls)" }
         let entries = start.window.moments.dropFirst().map { history.moments[$0] }.filter { moment in
-            // The client's thread repeats a request for which it needs a new client ID, a new login, or another member.
+            // The client retries a request for which it needs a new client ID, a new login, or another member.
             guard let outcome = moment.outcome, outcome.isFinal, outcome.replay == .none, outcome.rejection == nil
             else { return false }
             return switch moment.command {

@@ -5,21 +5,22 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// One call for locks or a leadership. It compares the start of the body, its end and the result of the call with the model.
+/// One call that takes locks or campaigns in an election. It compares the start of the body, its end and the call's
+/// result with the model.
 final class HoldCall: Sendable {
-    /// A body that has ended.
+    /// One finished run of the body.
     struct Run: Sendable {
         let held: [Held]
         let result: Result<Int, any Error>
         let wasCancelled: Bool
-        /// What the library told the body about itself and the scopes around it.
+        /// Whether the library reported the loss of this call's resources, or of an enclosing call's, to the body.
         let wasLost: Bool
-        /// Of the program's session.
+        /// The remaining time of the program's session.
         let timeLeft: Duration
         let pauses: Int
-        /// From the start of the call to that of the body.
+        /// The time from the start of the call to the start of the body.
         let waited: Duration
-        /// What it has registered for the release, under ``HoldCall/resultKey``.
+        /// The value that the body has attached to the release, for the key ``HoldCall/resultKey``.
         let written: Value?
     }
 
@@ -32,7 +33,7 @@ final class HoldCall: Sendable {
     let outer: [Held]
     let program: HoldProgram
     let start: ObservedClient.Start
-    /// Only a campaign runs its body again.
+    /// The last run of the body. Only a campaign runs its body more than once.
     let lastRun = Guarded(Run?.none)
 
     var observed: ObservedClient { program.observed }
@@ -126,7 +127,7 @@ final class HoldCall: Sendable {
         return held.lazy.compactMap { self.finding(about: $0, history) }.first
     }
 
-    /// The entry is a new one, is as the call has asked, and has had its turn.
+    /// Checks that the entry is new, matches the call's request, and has reached the front of its queue.
     private func finding(about held: Held, _ history: CommittedHistory) -> String? {
         let token = held.token.number
         guard let entry = held.entry, token > start.window.revisions.lowerBound,
@@ -149,7 +150,8 @@ final class HoldCall: Sendable {
         return request.isElection ? findingAboutDelay(ofLeader: entry, of: held.name, since: won, history) : nil
     }
 
-    /// A leader waits for the delay of the one before. Its own is in its request, or below feature level 7 in the lock of the election.
+    /// A winner must wait for the delay of the previous winner. Its own delay must be in its request or, below feature
+    /// level 7, in the election's lock.
     private func findingAboutDelay(
         ofLeader entry: MVCC.KeyValue, of election: String, since won: Int64, _ history: CommittedHistory
     ) -> String? {
@@ -185,7 +187,7 @@ final class HoldCall: Sendable {
             && (request.label.isEmpty ? !label.isEmpty : label == request.label)
     }
 
-    /// For a wait that ends now.
+    /// A finding if a wait that ends now has exceeded its time limit.
     private var lateness: String? {
         guard let limit = request.call == .tryLock ? .zero : request.limit, elapsed > limit + Self.latenessMax,
             observed.isUndisturbed(since: start)
@@ -203,7 +205,7 @@ final class HoldCall: Sendable {
 
     /// Whether the program's session or a scope around this call may be lost.
     func mayBeLostOutside(_ history: CommittedHistory) -> Bool {
-        // The workload cannot ask the session of a call for its time.
+        // The workload cannot read the remaining time of a session that the call has created itself.
         session.remaining == .zero || !history.has(session.lease)
             || outer.contains { isRemoved($0, history) || $0.request.ownSession != nil }
     }

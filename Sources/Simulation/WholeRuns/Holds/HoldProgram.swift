@@ -10,9 +10,9 @@ final class HoldProgram: Sendable {
     let workload: HoldWorkload
     let observed: ObservedClient
     let session: Session
-    /// Whether its task is not that of the session's body.
+    /// Whether the program runs in a task other than that of the session's body.
     private let isBeside: Bool
-    /// Nothing is checked once the cluster has been replaced since then.
+    /// The start of the program. Nothing is checked if the cluster has been replaced since then.
     let start: ObservedClient.Start
     /// The last holds whose bodies have ended.
     private let former = Guarded<[(held: Held, leadership: Leadership?)]>([])
@@ -49,16 +49,16 @@ final class HoldProgram: Sendable {
     private func take(inside outer: [Held]) async throws {
         let request = HoldRequest(inside: outer, worker)
         repeat {
-            // Only the commands take such locks, in the body of a session that lives.
+            // Only commands take key locks, and only in the body of a valid session.
             guard request.call != .keyLock || (!isBeside && session.remaining > .zero) else { return }
             try await worker.cancelSometimes { await HoldCall(request, inside: outer, self).run() }
             try Task.checkCancellation()
         } while worker.happens(oneIn: outer.isEmpty ? 2 : 4)
     }
 
-    /// The user's code. It ends only by a cancellation, and goes on after all other errors.
+    /// Plays the user's code under the lock. It ends only by a cancellation, and continues after all other errors.
     ///
-    /// - Parameter scope: all that is held, outermost first.
+    /// - Parameter scope: everything that is held, outermost first.
     func work(holding scope: [Held], _ leadership: Leadership?) async throws {
         defer { if let held = scope.last { former.change { $0 = $0.suffix(2) + [(held, leadership)] } } }
         for _ in 0..<worker.draw(below: 4) {
@@ -123,7 +123,8 @@ final class HoldProgram: Sendable {
         }
     }
 
-    /// Nothing can be done with a token whose entry is gone, also beside valid ones, or while its session holds the resource again.
+    /// Checks that a token whose entry is gone is rejected, even beside valid tokens, or while its session holds the
+    /// resource again.
     private func useFormerHold(in scope: [Held]) async throws {
         let same = former.value.last { $0.held.name == scope.last?.name }
         guard let (held, leadership) = same ?? former.value.last,

@@ -4,7 +4,7 @@ internal import MVCC
 internal import Simulation
 internal import Workloads
 
-/// The parameters of a call that takes locks or a leadership.
+/// The parameters of a call that takes locks or campaigns in an election.
 struct HoldRequest: Sendable, CustomStringConvertible {
     enum Call { case lock, lockWithTimeout, tryLock, locks, keyLock, leadership, campaign }
 
@@ -13,24 +13,24 @@ struct HoldRequest: Sendable, CustomStringConvertible {
     static let prefix = "holds/"
     static let elections = ["holds/vote", "holds/vote/sub"]
     static let keyLock = "holds/mutex"
-    /// Tokens must escape the second name.
+    /// The second name has characters that tokens must escape.
     static let locks = ["holds/a", "holds/b =,%"]
     static let semaphore = "holds/pool"
     /// Nested calls take them in this order, so they cannot deadlock.
     static let resources = elections + [keyLock] + locks + [semaphore]
 
     let call: Call
-    /// With the prefix, in the order in which they are passed.
+    /// The names with their prefix, in the order in which they are passed.
     let names: [String]
     private(set) var mode = LockMode.exclusive
     private(set) var limit: Duration?
-    /// Or the value of a candidate.
+    /// The label of a lock, or the value of a candidate.
     let label: String
     /// Nil for a call in the program's session.
     private(set) var ownSession: (timeToLive: Duration, lockDelay: Duration)?
     private(set) var maxHold: Duration?
 
-    /// Inside other calls it draws a later resource, or the last one again.
+    /// Draws a request. A nested call takes a later resource than the enclosing call, or the same one again.
     init(inside outer: [Held], _ worker: Worker) {
         let last = outer.last.flatMap { Self.resources.firstIndex(of: $0.name) }
         let later = Self.resources.dropFirst(last.map { $0 + 1 } ?? 0)
@@ -75,7 +75,7 @@ struct HoldRequest: Sendable, CustomStringConvertible {
         "\(call) of \(names) as \"\(label)\", \(mode), limit \(limit, default: "none"), own session \(ownSession, default: "none"), at most \(maxHold, default: "any time")"
     }
 
-    /// The lock that the leader of this election holds if it has a delay.
+    /// The lock that the winner of this election holds if it has a delay.
     static func lock(ofElection name: String) -> String { "holdfast/elections/\(name)" }
 
     /// All entries of a resource now.
@@ -154,13 +154,13 @@ struct HoldRequest: Sendable, CustomStringConvertible {
     }
 }
 
-/// A lock or a leadership whose body runs.
+/// A lock or a won election whose body is running.
 struct Held: Sendable {
-    /// With the prefix.
+    /// The name with its prefix.
     let name: String
     let token: FencingToken
     let request: HoldRequest
-    /// Its key at the revision of its token; nil if the model has none.
+    /// The entry's key at the revision of its token; nil if the model has none.
     let entry: MVCC.KeyValue?
 
     func exists(in history: CommittedHistory) -> Bool {

@@ -7,7 +7,8 @@ internal import ResponseChecks
 internal import Simulation
 internal import Workloads
 
-/// Long-lived programs that take locks and leaderships, each in one session for as long as that lasts. An operator removes entries and leases.
+/// Long-lived programs that take locks and campaign in elections, each in one session for as long as that session
+/// lasts. An operator removes entries and leases.
 final class HoldWorkload: ModelWorkload {
     /// The resource of each token whose entry or lease the workload has tried to remove.
     let evictions = Guarded<[Int64: String]>([:])
@@ -99,7 +100,7 @@ final class HoldWorkload: ModelWorkload {
         }
     }
 
-    /// A member may respond from an earlier state, so the queue may be an old one.
+    /// Checks a lock's status. A member may respond from an earlier state, so the queue may be an old one.
     private func check(
         _ status: LockStatus, of name: String, _ observed: ObservedClient, since start: ObservedClient.Start
     ) {
@@ -124,7 +125,8 @@ final class HoldWorkload: ModelWorkload {
         }
     }
 
-    /// Each element is the leader at some revision since the one before, and the last is the present one.
+    /// Checks that each observed winner was the winner at some revision since the previous one, and that the last is
+    /// the current winner.
     private func observeLeaders(_ observed: ObservedClient) async {
         let name = observed.worker.pick(HoldRequest.elections)
         while (try? await observed.worker.pause(upTo: .seconds(4))) != nil {

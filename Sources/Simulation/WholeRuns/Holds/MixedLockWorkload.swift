@@ -77,7 +77,7 @@ final class MixedLockWorkload: ModelWorkload {
     private func occupy(_ name: String, _ session: Session, _ worker: Worker) async throws {
         guard session.remaining > .zero, !worker.host.isCallerDead else { return }
         let (window, host) = (worker.beginWindow(), worker.host)
-        // A holder of a replaced cluster is the business of the model.
+        // If the cluster was replaced, only the model checks the holder.
         guard window.history?.has(session.lease) == true else { return }
         let number = begun.change { begun in
             begun[name, default: 0] += 1
@@ -101,7 +101,7 @@ final class MixedLockWorkload: ModelWorkload {
     private func operate(_ worker: Worker) async throws {
         if deletesStandIns, worker.happens(oneIn: 2) {
             let name = worker.pick([Self.lock, Self.election])
-            // No key of a lease is named with an `h`.
+            // No key of a lease starts with `h`, because lease IDs are hexadecimal.
             let prefix = Key("\(name)/h")
             try await worker.client.put(Key("\(name)/\(worker.pick(["h", "hz"]))"), "data")
             if worker.happens(oneIn: 2) {

@@ -121,7 +121,7 @@ final class ConnectionStateChecker: Sendable {
         }
     }
 
-    /// For a session whose renewal has found its lease gone.
+    /// Checks that a lost session is reported, after a renewal has found its lease gone.
     func expectLoss(since start: ObservedClient.Start) async throws {
         try await observed.waitOut(.response, for: .seconds(1), since: start) { _ in
             (lastLoss.value ?? .zero) >= start.time ? nil : "the loss of a session is not reported"

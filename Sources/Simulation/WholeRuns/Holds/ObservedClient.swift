@@ -17,7 +17,7 @@ final class ObservedClient: Sendable {
 
     /// Cleanups are retried once a second.
     static let cleaningTime = Duration.seconds(4)
-    /// A stream may be on a connection that only a ping finds dead.
+    /// The time to notice a dead connection, which may take a ping.
     static let noticingTime = Duration.seconds(16)
     private static let aftermath = Duration.seconds(2)
     private static let requestTimeMax = Duration.milliseconds(150)
@@ -28,7 +28,7 @@ final class ObservedClient: Sendable {
     @TaskLocal static var reports: Guarded<[CallReport]>?
 
     let worker: Worker
-    /// With the prefix of the workload, or without one.
+    /// The client, which may have the workload's prefix.
     let client: HoldfastClient
     private let prefix: String
     private let lastTrouble: Guarded<Duration>
@@ -73,7 +73,7 @@ final class ObservedClient: Sendable {
         return stoppedAt.value.map { host.now < $0 + Self.encore } ?? true
     }
 
-    /// Repeats a step whose checks judge its errors.
+    /// Repeats a step that checks its own errors.
     func repeatStep(every time: Duration, _ step: () async throws -> Void) async throws {
         while goesOn {
             try await worker.pause(upTo: time * 2)
@@ -83,7 +83,7 @@ final class ObservedClient: Sendable {
 
     func start() -> Start { Start(time: host.now, pauses: host.pausesOfCaller, window: worker.beginWindow()) }
 
-    /// Whether there has been no fault, no recovery and no troubled request since a little before the start.
+    /// Whether there has been no fault, no recovery and no slow or failed request since shortly before the start.
     func isUndisturbed(since start: Start) -> Bool {
         guard let calm = host.calmSince,
             start.window.history?.isRecovering(at: start.window.revisions.lowerBound) != true
@@ -97,7 +97,7 @@ final class ObservedClient: Sendable {
         host.violate(promise, "\(worker.name), since \(start.time), revisions \(start.window.revisions): \(text)")
     }
 
-    /// Waits until there is no finding. One that stays the same for this long without a disturbance is a violation.
+    /// Waits until there is no finding. A finding that stays the same for `limit` without a disturbance is a violation.
     func waitOut(
         _ promise: Promise, for limit: Duration, since start: Start, _ finding: (CommittedHistory) -> String?
     ) async throws {
@@ -111,7 +111,7 @@ final class ObservedClient: Sendable {
         }
     }
 
-    /// The same again and again, until the task is cancelled.
+    /// Repeats `waitOut` until the task is cancelled.
     func watchOut(
         _ promise: Promise, for limit: Duration, since start: Start, _ finding: (CommittedHistory) -> String?
     ) async {
@@ -130,7 +130,8 @@ final class ObservedClient: Sendable {
 }
 
 extension HoldfastError {
-    /// Whether it is about the state of the cluster, and not about the data or the caller. `ResponseChecks` judges these.
+    /// Whether the error is about the state of the cluster, and not about the data or the caller. `ResponseChecks`
+    /// checks such errors.
     var isOfCluster: Bool {
         guard !isLockBusy else { return false }
         return [.unavailable, .limit, .historyGone, .permissionDenied, .other].contains(kind) || isPassing

@@ -9,7 +9,7 @@ internal import Workloads
 
 /// Policies are stored and shown as they were given, and lookups show the claims of the model.
 extension RecipeCallWorkload {
-    /// Each is a namespace or is missing. In small pages they need several.
+    /// Each of these may or may not exist. With small pages, listing them takes several pages.
     private static let namespaces = ["recipes", "recipes-2"]
     private static let values = ["ann", "Ann", "bob", "root", "x"]
 
@@ -21,7 +21,7 @@ extension RecipeCallWorkload {
             var request = RemoveNamespaceRequest()
             (request.name, request.force) = (names.namespace, true)
             _ = try await observed.client.change(.uniqueRemove, request)
-            // Its claims may still be stored.
+            // The claims of the removed namespace may still be stored.
             if worker.happens(oneIn: 2) { try await define(names, observed) }
         case 1:
             let listed = try await observed.client.namespaces()
@@ -149,7 +149,7 @@ extension RecipeCallWorkload {
         }
         switch worker.draw(below: 4) {
         case 0:
-            // A claim from before the policy is not found if its value is unfit now.
+            // A claim from before the policy is not found if the policy rejects its value.
             if let found = try await names.find(value) { expect(found, "a search") }
         case 1:
             switch try await names.state(of: value) {
@@ -183,7 +183,7 @@ extension RecipeCallWorkload {
 }
 
 extension UniqueNamespace {
-    /// Whether these are the rules of the policy. One without a maximum length means any.
+    /// Whether the namespace has the rules of this policy. A policy without a maximum length matches any.
     fileprivate func has(_ given: NamePolicy) -> Bool {
         let steps = NamingPolicy.Steps.named.filter { policy.steps.contains($0.step) }.map(\.name)
         return Set(steps) == Set(given.steps) && policy.allowed == Array(given.allowed.utf8)

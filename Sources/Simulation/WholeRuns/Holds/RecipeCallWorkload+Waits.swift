@@ -39,7 +39,7 @@ extension RecipeCallWorkload {
         let key = Array(Self.barrier.utf8)
         try await observed.worker.cancel(after: .seconds(observed.worker.pick([1, 8]))) {
             let start = observed.start()
-            // It may miss an opening before its first read.
+            // The waiter may miss an opening of the barrier that happens before its first read.
             async let _ = { () async -> Void in
                 guard (try? await observed.client.clock.sleep(for: .milliseconds(400))) != nil else { return }
                 let later = observed.start()
@@ -58,7 +58,7 @@ extension RecipeCallWorkload {
         let worker = observed.worker
         while observed.goesOn, !worker.happens(oneIn: 6) {
             let round = Int(observed.host.now / .seconds(3))
-            // Keys of a barrier whose name continues this one are not its places.
+            // A barrier must not count the keys of another one whose name starts with its own.
             let name = "recipes/meeting-\(round)" + (worker.happens(oneIn: 5) ? "/places" : "")
             try await worker.cancel(after: worker.happens(oneIn: 3) ? worker.drawMoment() : .seconds(3)) {
                 await self.pass(name, count: 2 + round % 2, in: session, since: origin, observed)

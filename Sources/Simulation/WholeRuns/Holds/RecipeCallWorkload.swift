@@ -42,7 +42,7 @@ final class RecipeCallWorkload: ModelWorkload {
         let worker = observed.worker
         switch worker.draw(below: 64) {
         case 0..<12: try await useLease(observed)
-        // One of the additions meets a conflict.
+        // Concurrent additions, so that one has a conflict.
         case 12..<22:
             try await together(
                 Array(repeating: { try await worker.cancelSometimes { try await self.count(observed) } }, count: 2))

@@ -16,30 +16,30 @@ final class ProgramCommand: ProgramLauncher {
     struct Record {
         var programs: [SimulatedProgram] = []
         var errors = ""
-        /// With which it has ended, and the error of the cluster behind that.
+        /// The error with which the command has ended, and the cluster's error that caused it.
         var error: (any Error)?
         var cause: HoldfastError?
         /// Whether a request has failed at a limit, which other workloads reach without a fault.
         var hasMetShortage = false
         var checks: [(at: Duration, passes: Bool)] = []
         var stoppedAt: Duration?
-        /// When a signal for all its processes reaches the last of them.
+        /// When a signal that is sent to all processes of the command reaches the last of them.
         var broadcastAt: Duration?
         var unhealthySince: Duration?
-        /// Whether it has ended without any fault.
+        /// Whether the command has ended without any fault.
         var wasUndisturbed = false
         /// Whether an operator has tried to delete its entry.
         var wasRemoved = false
-        /// Those whose successors have started too early.
+        /// The programs whose successors have started before they ended.
         var overlaps: [String] = []
     }
 
     let job: ProgramWorkload.Job
-    /// Identifies its entry.
+    /// Identifies the command's entry in the store.
     let label: String
     let worker: Worker
     let began: Duration
-    /// Its program must not begin before.
+    /// The end of a lock delay, before which the command's program must not start.
     let delayEnd: Duration?
     let flags: [String]
     let window: Window
@@ -57,7 +57,7 @@ final class ProgramCommand: ProgramLauncher {
         flags = chosen.flatMap { worker.pick($0) } + ["--ttl=\(worker.pick([3, 5]))"]
     }
 
-    /// Of each list, a command has one element or none.
+    /// Lists of alternative flags. A command has at most one element of each list.
     private static func choices(for job: ProgramWorkload.Job) -> [[[String]]] {
         let health = [[], ["--health-failures=2"], ["--health-start=1s"]].map {
             ["--health=check", "--health-interval=500ms"] + $0
@@ -84,10 +84,10 @@ final class ProgramCommand: ProgramLauncher {
 
     func has(_ flag: String) -> Bool { flags.contains { $0.hasPrefix("--\(flag)") } }
 
-    /// Only the process of the command can ask this.
+    /// Call this only in the command's process.
     var wasPausedOrKilled: Bool { worker.host.pausesOfCaller != pauses || worker.host.isCallerDead }
 
-    /// Whether no fault has touched it so far. Only the process of the command can ask this.
+    /// Whether no fault has hit the command so far. Call this only in the command's process.
     var isUndisturbed: Bool {
         let host = worker.host
         return !wasPausedOrKilled && !host.hasTinyStore && host.calmSince.map { $0 + .seconds(3) < began } == true
@@ -142,7 +142,7 @@ final class ProgramCommand: ProgramLauncher {
     }
 
     private func send(to signals: SignalHandler) async throws {
-        // Some stops come while it connects, or takes its place in the queue.
+        // Some stops come while the command connects, or joins the queue.
         try await worker.client.clock.sleep(for: .microseconds(100))
         try await worker.pause(upTo: worker.pick([.milliseconds(20), .seconds(4), .seconds(4), .seconds(12)]))
         if worker.happens(oneIn: 3) != has("health") {
@@ -160,7 +160,8 @@ final class ProgramCommand: ProgramLauncher {
         if worker.happens(oneIn: 2) { try await workload.removeEntry(of: self) }
     }
 
-    /// As systemd does with all processes of a unit. The programs may be first, by less than the command waits for that.
+    /// Signals the command and its programs, as systemd does with a unit. The programs may get the signal first, but
+    /// only by less than the time that the command waits for it.
     private func beginBroadcast() async throws {
         let (now, running) = (worker.host.now, record.value.programs.filter(\.isRunning))
         let lead = worker.happens(oneIn: 2) ? running.map { (now - $0.began) / 8 }.min() ?? .zero : .zero
@@ -177,7 +178,8 @@ final class ProgramCommand: ProgramLauncher {
         record.value.broadcastAt.map { $0 <= worker.host.now } == true ? .seen(.terminate) : .absent
     }
 
-    /// Whether the program is done, and the command can tell that no stop signal has reached it.
+    /// Whether the program's work must count as done: it has finished, and the command can tell that no stop signal has
+    /// reached it.
     func mustCount(_ program: SimulatedProgram) -> Bool {
         let (own, run) = (record.value, program.record.value)
         guard let end = run.doneAt, own.broadcastAt == nil, !run.signals.contains(.terminate) else { return false }

@@ -64,7 +64,8 @@ extension ProgramWorkload {
         }
     }
 
-    /// Otherwise a worker may have taken an item and failed before its program began.
+    /// Whether there has been no fault since this time. After a fault, a worker may have taken an item and failed
+    /// before its program began.
     private func isCalm(since time: Duration) -> Bool { host.calmSince.map { $0 < time } == true }
 
     private func registration(_ command: ProgramCommand) -> MVCC.KeyValue? {
@@ -73,7 +74,8 @@ extension ProgramWorkload {
         }
     }
 
-    /// When the program gets SIGTERM. After a second the command no longer waits for the cluster.
+    /// Checks that a service is deregistered before its program gets SIGTERM. The command waits at most a second for
+    /// the cluster.
     func checkWithdrawal(of command: ProgramCommand) {
         guard command.job == .service, command.isUndisturbed, let stop = command.record.value.stoppedAt,
             host.now - stop < .milliseconds(900),
@@ -83,7 +85,7 @@ extension ProgramWorkload {
         host.violate(.leftBehind, "a service is still listed when its program is told to stop")
     }
 
-    /// Three failed checks take less than three seconds.
+    /// Checks that an unhealthy program is stopped in time. Three failed health checks take less than 3 seconds.
     func checkHealth(of command: ProgramCommand) {
         guard command.has("health"), !command.wasPausedOrKilled, let since = command.record.value.unhealthySince,
             let program = command.record.value.programs.last, host.now - max(since, program.began) > .seconds(3.5),
@@ -117,7 +119,7 @@ extension ProgramWorkload {
         }
     }
 
-    /// After the end of a command.
+    /// Checks a command that has ended.
     func check(_ command: ProgramCommand, code: Int32) async throws {
         let record = command.record.value
         let summary =
@@ -156,14 +158,15 @@ extension ProgramWorkload {
         for item in record.programs.compactMap({ $0.variables["HOLDFAST_ITEM"] }) { checkAttempts(of: "queue \(item)") }
     }
 
-    /// A child stays only with the flag, after its program has succeeded in a command that had no stop signal. And then it does stay.
+    /// A program's child must keep running if, and only if, the command has `--keep-daemons`, the program has
+    /// succeeded, and there was no stop signal.
     private func checkDaemons(of command: ProgramCommand, _ summary: String) {
         let (record, hasFlag) = (command.record.value, command.has("keep-daemons"))
         for program in record.programs {
             let run = program.record.value
             if let release = run.releasedAt {
                 let wasStopped = run.signals.contains(.terminate) || record.stoppedAt.map { $0 < release } == true
-                // A signal from outside has ended it. A command that is paused cannot tell.
+                // A signal from outside has ended the program. A paused command cannot notice that.
                 let isCutShort = run.doneAt == nil && !command.wasPausedOrKilled
                 if !hasFlag || run.code != 0 || wasStopped || isCutShort {
                     host.violate(.oneHolder, "a child outlives its hold without an orderly end, and \(summary)")

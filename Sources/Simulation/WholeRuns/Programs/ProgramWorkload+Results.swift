@@ -9,7 +9,7 @@ internal import Workloads
 
 /// What a command gives to its programs and reports must agree with the history, under all faults.
 extension ProgramWorkload {
-    /// The keys of the first history. Later ones lack work that was done.
+    /// The model's keys; nil after a restore or takeover, because the store may then lack work that was done.
     func firstKeys(_ client: HoldfastClient) -> KeyVersions? {
         guard !hasRecovered.value, !host.isRecovering else { return nil }
         return ResponseChecker.current.window(at: client.configuration.endpoints).history?.keys
@@ -50,7 +50,8 @@ extension ProgramWorkload {
         let (isOnce, programCode) = (command.job.runsOnce, record.programs.last?.record.value.code)
         let agrees: Bool
         if let error = record.error {
-            // A command that has begun waits through outages, unless it has lost what its one program relies on.
+            // A command that has started a program must wait through outages, unless it runs only one program and has
+            // lost that program's resource.
             let mayEnd = isOnce || record.programs.isEmpty || record.cause?.isPassing != true
             agrees = code == 1 && mayEnd && (record.cause != nil || error is ProgramRunner.Loss)
         } else if isOnce, let programCode {
@@ -113,7 +114,7 @@ extension ProgramWorkload {
         if let finding = firstKeys(client).flatMap(committed.findLoss) { host.violate(.itemsDone, finding) }
     }
 
-    /// For a command that has ended without a fault.
+    /// Checks the committed work of a command that has ended without a fault.
     func checkDoneWork(of command: ProgramCommand, _ summary: String) {
         guard let keys = firstKeys(command.worker.client) else { return }
         for program in command.record.value.programs where command.mustCount(program) {

@@ -41,7 +41,7 @@ final class ProgramWorkload: Workload {
         if jobs.contains(.consume) { try await client.topic(Self.name).configure() }
         guard jobs.contains(.partition) else { return }
         try await client.partitions(of: Self.name).configure(partitions: 7)
-        // The members of the group have a user of their own, with fewer watchers than they need.
+        // The workers of the group have a user of their own, with fewer watchers than they need.
         try await retryPreparation { try await client.users.add(Self.name, password: Self.name) }
         try await retryPreparation { try await client.users.addRole(Self.name) }
         try await retryPreparation {
@@ -85,7 +85,8 @@ final class ProgramWorkload: Workload {
         try await check(command, code: code)
     }
 
-    /// Does what the crash of a leader does, which is rare. Returns when its lock delay ends at the earliest.
+    /// Leaves a lock delay behind, as the crash of an election's winner would, which is rare in a run. Returns the
+    /// earliest end of that delay.
     private func leaveDelay(_ worker: Worker) async throws -> Duration? {
         let (client, delay) = (worker.client, Duration.seconds(2))
         let lease = try await client.grantLease(timeToLive: .seconds(3)).id

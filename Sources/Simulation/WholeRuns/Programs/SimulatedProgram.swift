@@ -3,21 +3,23 @@ internal import Holdfast
 internal import LinuxSystem
 internal import Workloads
 
-/// Stands in for a child process, which a simulation does not have. It may have started another that outlives it, and gets the signals for all.
+/// Stands in for a child process, because a simulation has none. It may have started a child of its own that outlives
+/// it, and it receives the signals for both.
 final class SimulatedProgram: SupervisedProcess {
-    /// What it does at SIGTERM. One that exits has its usual code, although it is not done.
+    /// What the program does at SIGTERM. With `exits` it returns its usual exit code, although its work is not done.
     enum Reaction: CaseIterable { case dies, ignores, exits }
 
     struct Record {
         var code: Int32?
         /// When it has succeeded with all its work.
         var doneAt: Duration?
-        /// Those from its command.
+        /// The signals that its command has sent.
         var signals: [Signal] = []
         /// When each of them first arrived, if the program itself still ran.
         var arrivals: [Signal: Duration] = [:]
         var endedAt: Duration?
-        /// Whether it has had a signal for all processes before its command. A command that is paused then cannot tell.
+        /// Whether a signal to all processes reached the program before its command. A command that is paused then
+        /// cannot notice that.
         var wasSignalledFirst = false
         var childEnd = Duration.zero
         /// When its command has let that child run on as a daemon.
@@ -53,7 +55,7 @@ final class SimulatedProgram: SupervisedProcess {
 
     func waitForChildren() async {
         await withoutCancellation { [self] in
-            // The guard kills the family of a command that was killed.
+            // The guard kills all descendants of a command that was killed.
             while hasChildren, !worker.host.isCallerDead { try? await HoldfastClock().sleep(for: .milliseconds(50)) }
             if worker.host.isCallerDead { record.change { $0.childEnd = .zero } }
         }

@@ -37,7 +37,7 @@ struct FoundingScenario {
         commands.require(after > before, "a rebuilt cluster has revision \(after), and the one before had \(before)")
     }
 
-    /// With etcd's flags.
+    /// Runs with etcd's flags, not those of `holdfast setup`.
     private func loseFirstMemberOfGrownCluster() async throws {
         let first = SpareSite(in: commands.run.world)
         let second = SpareSite(in: commands.run.world, joining: first)
@@ -72,7 +72,7 @@ struct FoundingScenario {
         site.mayFail = false
     }
 
-    /// As `holdfast setup` and its first start do.
+    /// Founds a cluster, as `holdfast setup` and the first start do.
     private func found(_ site: SpareSite) async throws {
         site.onlyJoin()
         guard let settings = site.wipe() else { return }

@@ -5,14 +5,15 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// `make-mirror` meets a sequence of events. After each one the same command line must continue, or stop until it is reset.
+/// Runs `make-mirror` through a sequence of events. After each event the same command line must either continue, or
+/// stop until it is reset.
 struct MakeMirrorScenario {
     let sites: TwoSites
 
     private var commands: CommandRunner { sites.commands }
 
     func play() async throws {
-        // More than a page.
+        // 300 keys are more than one page.
         let (count, positions) = (commands.pick([0, 0, 300]), ["holdfast/feeds/f", "holdfast/relays/r"])
         let names = ["k/"] + positions + positions.map { "k/\($0)" } + (0..<count).map { "k/many/\($0)" }
         try await sites.source.connected { client in
@@ -33,7 +34,8 @@ struct MakeMirrorScenario {
         }
     }
 
-    /// A revision alone copies only the changes from there on. Their number is printed after 30 seconds.
+    /// With `--rev`, only the changes from that revision on are copied. The command prints their number after 30
+    /// seconds.
     private func checkCount() async throws {
         let first = sites.source.revision + 1
         try await sites.changeKeys()
@@ -160,9 +162,9 @@ private struct Round {
         try await beginAgain()
     }
 
-    /// The opposite copy takes one key back. The first one must not return it.
+    /// Reverses the direction to copy one key back. The original direction must not copy that key again.
     private func turn() async throws {
-        // With the position of an earlier turn, --rev would not count.
+        // The position of an earlier reversal would override `--rev`.
         try await source.connected { try await $0.delete(.prefix(Key(MirrorFenceKey.prefix))) }
         let flags = try line(sites.reversed, back) + ["--rev=\(destination.revision + 1)"]
         let value = Value("\(commands.run.choose(below: .max))")

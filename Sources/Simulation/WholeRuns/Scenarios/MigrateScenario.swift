@@ -67,7 +67,8 @@ struct MigrateScenario {
         try await runAfterSwitch()
     }
 
-    /// The runs lose the new cluster at later and later steps. The two clusters must never be open together.
+    /// Cuts the command off from the new cluster at later and later steps. The two clusters must never both accept
+    /// writes.
     private func cutAtEachCall() async throws {
         // A run needs fewer steps when it continues the one before.
         for steps in (0..<60).map({ $0 / 3 }) {
@@ -94,7 +95,7 @@ struct MigrateScenario {
         return try await ask()
     }
 
-    /// An alarm that is not its own stays.
+    /// Checks that `migrate` does not clear an alarm that it has not raised.
     private func rejectOtherAlarm() async throws {
         guard commands.happens(oneIn: 2) else { return }
         try await source.connected { client in

@@ -13,7 +13,7 @@ internal import Workloads
 extension MirrorScenario {
     private var hasKeysWithTTL: Bool { source.history?.moments.last?.featureLevel ?? 0 >= Feature.keyCommands.level }
 
-    /// It has used a part of its time when the mirror begins.
+    /// Puts a key that has used a part of its TTL when the mirror starts.
     func putOldKeyWithTTL() async throws {
         guard hasKeysWithTTL else { return }
         try await source.connected { try await $0.put("k/old", "", timeToLive: .seconds(3_600)) }
@@ -49,7 +49,7 @@ extension MirrorScenario {
         _ = try await slow.running("mirror start", flags) { _ in
             while try await mirroredRevision() <= before { try await commands.sleep(for: .milliseconds(1)) }
         }
-        // Its last step may still be on its way.
+        // The mirror's last request may still be in flight.
         try await commands.sleep(for: .seconds(1))
         return try await mirroredRevision()
     }

@@ -104,7 +104,7 @@ struct MirrorScenario {
                 try await commands.sleep(for: .milliseconds(1))
             }
         }
-        // Its last step may still be on its way.
+        // The mirror's last request may still be in flight.
         try await commands.sleep(for: .seconds(1))
         if commands.happens(oneIn: 2) {
             destination.stop()

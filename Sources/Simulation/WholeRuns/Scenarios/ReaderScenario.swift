@@ -3,7 +3,8 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// Every reader meets every event, and ends as the manual's table says. Each has read a write that a restore or a set-back loses.
+/// Runs every kind of reader through every event, and checks that it ends as the manual's table says. Each reader has
+/// read a write that a restore or a set-back disk loses.
 struct ReaderScenario: Sendable {
     private enum Event: Equatable {
         case site(SiteEvent)
@@ -12,7 +13,7 @@ struct ReaderScenario: Sendable {
 
     private enum Outcome: Equatable {
         case goesOn
-        /// It has read everything again by itself.
+        /// The reader has read everything again by itself.
         case startsAgain
         case gap
         case otherCluster
@@ -20,7 +21,7 @@ struct ReaderScenario: Sendable {
 
     private enum Reader: CaseIterable {
         case client, standby, watch, subscription, commit, cache, transaction, feed
-        /// A new client with a stored cursor, as the relay and the mirrors.
+        /// A new client with a stored cursor, like the relay and the mirrors.
         case storedCursor
 
         func outcome(of event: Event) -> Outcome {
@@ -71,7 +72,7 @@ struct ReaderScenario: Sendable {
             try await client.put("key", "read")
             try await client.topic("topic").publish("read")
         }
-        // Only a rebuild is of interest for the standby. Other events end its lease or keep its holder.
+        // For the standby only a rebuild is of interest. Other events either end its lease or keep the lock's holder.
         let readers = Reader.allCases.filter { $0 != .standby || event == .site(.rebuild) }
         try await withThrowingTaskGroup(of: Void.self) { group in
             for reader in readers { group.addTask { try await check(reader) } }
@@ -83,7 +84,7 @@ struct ReaderScenario: Sendable {
         }
     }
 
-    /// Makes the backup or the copy. The result lets the event happen.
+    /// Makes the backup or the copy, and returns a closure that causes the event.
     private func prepare() async throws -> () async throws -> Void {
         if case .site(let event) = event { return try await commands.prepare(event, at: sites.source) }
         try await commands.start(sites.destination)
@@ -102,7 +103,8 @@ struct ReaderScenario: Sendable {
         }
     }
 
-    /// After a set-back these have the revision and the offset of the lost writes, and more.
+    /// Makes new writes. After a set-back they reuse the revision and the offset of the lost writes, and go beyond
+    /// them.
     private func writeAgain() async throws {
         try await (event == .takeover ? sites.destination : sites.source).connected { client in
             if losesWrites { try await client.put("key", "other") }
@@ -224,7 +226,8 @@ struct ReaderScenario: Sendable {
 
     // MARK: Clients
 
-    /// The second restore does not know the first, whose client belongs to it nevertheless.
+    /// Restores one backup twice. The second cluster knows nothing of the first, but must count as the same cluster for
+    /// its client.
     private func restoreTwice() async throws {
         let happen = try await commands.prepare(.restore, at: sites.source)
         let found = try await outcome {

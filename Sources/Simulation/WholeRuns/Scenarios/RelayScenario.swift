@@ -2,7 +2,8 @@ internal import Holdfast
 internal import WholeSimulation
 internal import Workloads
 
-/// `relay` copies a new topic, meets a sequence of events, and is reset if the manual says so. Each message must arrive once, or be skipped as asked.
+/// Runs `relay` on a new topic through a sequence of events, and resets it where the manual says so. Each message must
+/// arrive once, unless a reset skips it.
 struct RelayScenario {
     private enum Event {
         case atSource(SiteEvent)
@@ -42,7 +43,7 @@ struct RelayScenario {
         try await scenario.finish()
     }
 
-    /// Returns the relay that goes on.
+    /// Causes a random event, and returns the relay to continue with.
     private func meetEvent() async throws -> RelayScenario {
         let event = commands.pick(
             SiteEvent.allCases.flatMap { [Event.atSource($0), .atDestination($0)] } + [
@@ -101,7 +102,7 @@ struct RelayScenario {
         if skipped > 0 { try await commands.expect(1, "relay", line() + ["--wait-for=\(offsets[0])"]) }
     }
 
-    /// Does what the manual says. Returns the relay that goes on.
+    /// Recovers as the manual says, and returns the relay to continue with.
     private func recover(from event: Event) async throws -> RelayScenario {
         switch event {
         case .atSource(.restart), .atSource(.move): break
@@ -162,7 +163,7 @@ struct RelayScenario {
         return self
     }
 
-    /// The opposite relay copies no copy back.
+    /// Reverses the direction. The opposite relay must not copy the copied messages back.
     private func turn() async throws -> RelayScenario {
         var back = self
         (back.sites, back.topic, back.target, back.name) = (sites.reversed, target, topic, topic)
@@ -190,9 +191,9 @@ struct RelayScenario {
         commands.require(try await copies() == before, "a relay that has stopped must copy nothing", result)
     }
 
-    /// Through the command or the library.
+    /// Resets the relay, through the command or the library.
     ///
-    /// - Parameter offset: nil if any is right.
+    /// - Parameter offset: the expected offset; nil if any is right.
     private func reset(to start: Topic.Start?, gives offset: Int64?) async throws {
         let word =
             switch start {

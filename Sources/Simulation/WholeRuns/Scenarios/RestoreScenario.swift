@@ -99,7 +99,7 @@ struct RestoreScenario {
         return revisions
     }
 
-    /// It fails if an earlier change has made it impossible.
+    /// A random change of the user `guest`. It fails if an earlier change has made it impossible.
     private func changeGuest(_ client: HoldfastClient) async throws {
         let users = client.users
         switch commands.run.choose(below: 8) {
@@ -128,7 +128,7 @@ struct RestoreScenario {
         }
     }
 
-    /// A backup without its own bucket is a snapshot of etcd.
+    /// Turns a backup into a snapshot of etcd, by renaming Holdfast's bucket.
     private static func asEtcd(_ database: [UInt8]) -> [UInt8] {
         for range in database.ranges(of: Array("holdfast".utf8)) {
             var renamed = database

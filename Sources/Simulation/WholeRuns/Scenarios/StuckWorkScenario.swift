@@ -5,7 +5,8 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// Healthy workers cause no warning, however busy, idle or slow. Stuck ones beside them are named, and the command of each finding frees them (K10).
+/// K10: healthy workers cause no warning, however busy, idle or slow they are. Stuck workers are reported, and the
+/// command that each finding suggests frees them.
 struct StuckWorkScenario: Sendable {
     private enum Failure: CaseIterable {
         case hangs, crashes, hangsInGroup, crashesInGroup
@@ -16,7 +17,7 @@ struct StuckWorkScenario: Sendable {
 
     private struct BadMessage: Error {}
 
-    /// The names of stuck work have this. A shell needs quotes for it.
+    /// Part of the name of all stuck work. A shell needs quotes for it.
     private static let stuck = "it's stuck"
     private static let limit = Duration.seconds(3)
 
@@ -84,9 +85,9 @@ struct StuckWorkScenario: Sendable {
                 }
             }
             run { try await quiet.consume(as: "idle") { _ in } }
-            // Each partition commits the messages of the others later than the limit.
+            // Each partition commits past the messages of the other partitions only after the time limit of the check.
             run { try await quiet.consume(inGroup: "wide", partitions: 6) { _ in } }
-            // Its message has waited for longer than the limit.
+            // This consumer's message has waited for longer than the time limit of the check.
             run(after: 6) { try await quiet.consume(as: "nightly") { _ in try await commands.sleep(for: .seconds(2)) } }
         }
     }
@@ -146,7 +147,7 @@ struct StuckWorkScenario: Sendable {
         try await waitUntilFree("consumer")
     }
 
-    /// A holder that hangs is only a note. Once its lease is broken and does not end, it is a warning.
+    /// A holder that hangs causes only a note. If its lease is broken and does not end, that causes a warning.
     private func freeLock(_ client: HoldfastClient) async throws {
         let hasBegun = Guarded(false)
         async let _ = client.withLock(Self.stuck, timeToLive: .seconds(300)) { _ in
@@ -172,7 +173,7 @@ struct StuckWorkScenario: Sendable {
         try await waitUntilFree("item")
     }
 
-    /// It also ends with a run that has failed.
+    /// Blocks until the work is freed. The time is limited, so that a failed run ends too.
     private func hang(until work: String) async {
         await withoutCancellation {
             for _ in 0..<200 where !freed.value.contains(work) { try? await commands.sleep(for: .milliseconds(500)) }
@@ -207,7 +208,7 @@ struct StuckWorkScenario: Sendable {
         var found: Finding?
         try await commands.waitUntilNil {
             found = try await findings(client).first {
-                // The lease of an evicted member is broken for a moment, too.
+                // The lease of an evicted worker is also broken for a moment.
                 $0.kind == kind && $0.severity == severity && $0.text.contains(" stuck\"")
                     && !$0.text.contains("its partitions of group")
             }
@@ -237,7 +238,7 @@ struct StuckWorkScenario: Sendable {
         if let first = seen.first { commands.run.violate(.permission, "a user without a role reads: \(first.text)") }
     }
 
-    /// As a shell reads single quotes and backslashes.
+    /// Splits a command line as a shell does, with single quotes and backslashes.
     private static func words(of line: String) -> [String] {
         var (words, isQuoted, isEscaped) = ([""], false, false)
         for character in line {

@@ -48,7 +48,7 @@ enum SiteEvent: CaseIterable {
     case restore
     /// Its disk goes back to an earlier copy.
     case setBack
-    /// It starts without its data.
+    /// The cluster starts again without its data.
     case rebuild
 
     var losesWrites: Bool { self != .restart && self != .move }
@@ -75,7 +75,7 @@ extension CommandRunner {
         }
     }
 
-    /// Each site has another password.
+    /// Enables authentication. Each site has its own password.
     func enableAuthentication(at site: SpareSite) async throws {
         var typing = self
         typing.password = site.name
@@ -102,7 +102,7 @@ extension CommandRunner {
         require(try await site.serves(), "a client without a user cannot read although authentication is disabled")
     }
 
-    /// Makes the backup or the copy that an event needs. The result lets it happen.
+    /// Makes the backup or the copy that an event needs, and returns a closure that causes the event.
     func prepare(_ event: SiteEvent, at site: SpareSite) async throws -> () async throws -> Void {
         let earlier = event == .restore ? try await saveBackup(of: site.configuration(), site.history) : nil
         let setBack = site.copyDisk()

@@ -71,7 +71,7 @@ struct UndoScenario {
         let saved = first.errors.split(whereSeparator: \.isWhitespace).first { $0.contains("holdfast-plan-") }
             .map(String.init)
         if let saved, Self.exists(saved), commands.happens(oneIn: 2) {
-            // The writes of a large undo cause that.
+            // The writes of a large undo can cause such a compaction.
             try await site.connected { try await $0.compact(to: Holdfast.Revision(site.revision)) }
             (path, line) = ("import", try [saved, "--yes"] + site.configuration().flags())
         }
@@ -133,7 +133,7 @@ struct UndoScenario {
         }
     }
 
-    /// A whole second by the member's clock, with no write near it.
+    /// The flag for a point in time: a whole second by the member's clock, with no write near it.
     private func timeFlag() async throws -> String {
         try await commands.sleep(for: .milliseconds(1_500))
         let seconds = try await site.connected { try await $0.ask(.inspectCluster, InspectRequest()).unixSeconds }
@@ -198,7 +198,8 @@ struct UndoScenario {
         return plan
     }
 
-    /// Each write of the command is in the plan, and replaces the version of the preview. It makes all that no other write has prevented.
+    /// Checks that each write of the command is in the plan and replaces the previewed version, and that it makes all
+    /// planned writes that no other write has prevented.
     private func checkWrites(after seen: Int64, _ plan: [[UInt8]: [UInt8]?], _ result: CommandOutput) {
         let before = keys(at: seen)
         var touched = Set<[UInt8]>()

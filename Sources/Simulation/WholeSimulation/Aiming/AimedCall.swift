@@ -3,19 +3,20 @@ internal import Determinism
 internal import EtcdAPI
 internal import Simulation
 
-/// The points of one call, and what an aimed fault does at them. Unchecked: only the kernel's thread uses it.
+/// The points of one call, and what an aimed fault does at them. Unchecked `Sendable`: only the kernel's thread uses
+/// it.
 final class AimedCall: CallFaults, @unchecked Sendable {
     private let method: AnyMethod
     private let name: String
     private let conversation: Conversation
     private let source: AimedFaults
-    /// That of the last message of a stream that has arrived.
+    /// The `CallShape` of the stream's last message.
     private var lastShape = ""
 
-    /// The last is longer than the timeout of a request.
+    /// How long a cut lasts. The longest exceeds the timeout of a request.
     private static let cutMilliseconds = [0, 0, 0, 300, 2_000, 5_500, 10_500]
     private static let pauseMilliseconds = [5, 30, 200, 200, 700, 1_500]
-    /// The operator needs less for any recovery.
+    /// Longer than any recovery takes.
     private static let recoveryTimeMax = Duration.seconds(200)
 
     init(_ method: AnyMethod, _ request: [UInt8], in conversation: Conversation, _ source: AimedFaults) {
@@ -64,7 +65,7 @@ final class AimedCall: CallFaults, @unchecked Sendable {
             await conversation.pauseTask(for: .milliseconds(aim.chance.pick(Self.pauseMilliseconds)), aim)
         case .sessionLoss:
             conversation.renewalCut = Conversation.Cut(by: aim, until: kernel.now + timeToLive * 1.1)
-            // Around the moments at which the client gives up, the lease ends, and the next holder has worked.
+            // Ends near the times at which the client gives up, the lease ends, and the next holder has worked.
             await conversation.pauseTask(for: timeToLive * aim.chance.within(50...160) / 100, aim)
         case .crash:
             hitProcess(for: timeToLive * aim.chance.within(30...160) / 100, aim)
@@ -104,7 +105,7 @@ final class AimedCall: CallFaults, @unchecked Sendable {
     }
 }
 
-/// A renewal of a lease. Unchecked: only the kernel's thread uses it.
+/// A renewal of a lease. Unchecked `Sendable`: only the kernel's thread uses it.
 final class Renewal: CallFaults, @unchecked Sendable {
     private let holder: Conversation
 

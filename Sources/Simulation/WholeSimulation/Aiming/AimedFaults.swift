@@ -3,19 +3,21 @@ internal import Determinism
 package import EtcdAPI
 internal import Simulation
 
-/// Puts faults into the short windows of clients: before a request, after it was applied, inside a stream, and between two calls.
+/// Puts faults into the short windows of clients: before a request, after it was applied, inside a stream, and between
+/// two calls.
 ///
-/// A *point* is such a place in one kind of call of one workload. The n-th time that a run reaches a point, each active fault hits it with a
-/// chance of 1 in n. So a rare point gets about as many faults as a frequent one, and new code needs no marks.
+/// A *point* is such a place in one kind of call of one workload. The n-th time that a run reaches a point, each active
+/// fault hits it with a chance of 1 in n. So a rare point gets about as many faults as a frequent one, and new code
+/// needs no marks.
 ///
-/// Unchecked: only the kernel's thread uses it.
+/// Unchecked `Sendable`: only the kernel's thread uses it.
 package final class AimedFaults: CallFaultSource, @unchecked Sendable {
     /// A fault of the plan that has begun.
     final class Aim {
         let effect: AimedEffect
         var chance: SplitMix64
         private(set) var isOver = false
-        /// They end what it has caused. Each may be called more than once.
+        /// Closures that end the fault's effects. Each may be called more than once.
         var cleanups: [() -> Void] = []
 
         init(_ effect: AimedEffect, seed: UInt64) { (self.effect, chance) = (effect, SplitMix64(seed: seed)) }
@@ -32,9 +34,9 @@ package final class AimedFaults: CallFaultSource, @unchecked Sendable {
     private var aims: [Aim] = []
     private var timesReached: [String: Int] = [:]
     private var conversations: [String: Conversation] = [:]
-    /// Which conversation has got each lease.
+    /// The conversation that was granted each lease.
     private var holders: [Int64: Conversation] = [:]
-    /// By the name of a client's machine.
+    /// Until when no crash hits a client's machine, by its name.
     private var restsUntil: [String: Instant] = [:]
 
     /// - Parameter currentWorkload: the name of the workload to which the calling task belongs.
@@ -58,7 +60,7 @@ package final class AimedFaults: CallFaultSource, @unchecked Sendable {
     /// How often a task of the calling workload has begun or ended a wait at a point.
     func pauses(in process: SimulatedProcess) -> Int { conversations[key(of: process)]?.pauses ?? 0 }
 
-    /// Returns what ends it.
+    /// Starts a fault, and returns a closure that ends it.
     func begin(_ effect: AimedEffect, seed: UInt64) -> () -> Void {
         let aim = Aim(effect, seed: seed)
         aims.append(aim)
@@ -88,7 +90,7 @@ package final class AimedFaults: CallFaultSource, @unchecked Sendable {
             switch aim.effect {
             case .cut, .pause: return aim.chance.draw(below: count) == 0
             case .sessionLoss: return conversation.timeToLive != nil && aim.chance.draw(below: count) == 0
-            // It hits all workloads of the process.
+            // A crash hits all workloads of the process, so it is rarer.
             case .crash: return now >= restsUntil[machine] ?? now && aim.chance.draw(below: 4 * count) == 0
             // Each workload waits at one point, which it must reach soon.
             case .restore: return aim.chance.draw(below: 4 + count) < 4
@@ -104,9 +106,10 @@ package final class AimedFaults: CallFaultSource, @unchecked Sendable {
 }
 
 extension WholeWorld {
-    /// Stops the workloads of the clients at points of their calls, so that the loss of the cluster comes exactly there.
+    /// Stops the workloads of the clients at points of their calls, so that the loss of the cluster comes exactly
+    /// there.
     ///
-    /// - Returns: what lets them go on.
+    /// - Returns: a closure that lets them continue.
     package func stopClientsAtPoints(seed: UInt64) async throws -> @Sendable () -> Void {
         guard let aimedFaults else { return {} }
         // Only the kernel's thread calls it.

@@ -14,17 +14,17 @@ final class Conversation {
         func isActive(at now: Instant) -> Bool { aim?.isOver == false && now < end }
     }
 
-    /// A longer lease would outlast the fault.
+    /// The longest TTL that a fault waits out. A longer lease would outlast the fault.
     static let timeToLiveMax = Duration.seconds(6)
 
     let workload: String
     let process: SimulatedProcess
     let client: ClientService
-    /// That of its last short lease; nil if it has had none.
+    /// The TTL of the workload's last short lease; nil if it has had none.
     var timeToLive: Duration?
     var cut = Cut()
     var renewalCut = Cut()
-    /// Until then no fault is aimed at it, so that it can recover and get to its next points.
+    /// Until then no fault is aimed at the workload, so that it can recover and reach its next points.
     private(set) var restsUntil = Instant(nanoseconds: 0)
     private(set) var pauses = 0
 

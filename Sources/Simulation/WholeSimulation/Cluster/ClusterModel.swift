@@ -54,12 +54,12 @@ extension WholeWorld {
         endpoints.first == secondSite?.endpoint ? historyOfSecondSite : history
     }
 
-    /// Since when the members have been calm, if these are all of their endpoints.
+    /// Since when the members have had no fault; nil unless the endpoints are those of all members.
     package func servingSince(at endpoints: [String]) -> Duration? {
         secondSite == nil && endpoints.count == members.count ? calmSince : nil
     }
 
-    /// Whether memory or disk space has been short, or requests too many.
+    /// Whether the cluster has been short of memory or disk space, or overloaded.
     package var hasHadShortage: Bool {
         features.quotaBytes != nil
             || phases.contains { phase in

@@ -5,7 +5,7 @@ internal import Server
 internal import Services
 internal import Simulation
 
-/// Looks into one process of a member. Unchecked: only the kernel's thread uses it.
+/// Looks into one process of a member. Unchecked `Sendable`: only the kernel's thread uses it.
 final class MemberObserver: @unchecked Sendable {
     /// The whole state is compared with the model after this many entries, and after each start and snapshot.
     private static let entriesBetweenComparisons: UInt64 = 400
@@ -16,7 +16,7 @@ final class MemberObserver: @unchecked Sendable {
     /// The entries at which the hash and the whole state were last compared, and the last one that was committed.
     private var (checked, compared, committed): (UInt64, UInt64?, UInt64) = (0, nil, 0)
     private var isOutOfSpace = false
-    /// Since when, and for how many turns, clients have had all their room.
+    /// Since when the clients have exceeded their share of memory, and for how many turns that has been overdue.
     private var overdraft: (since: Duration, turns: Int)?
     private var turnsWithStaleStreams = 0
     private var room = RoomChecker()
@@ -41,7 +41,7 @@ final class MemberObserver: @unchecked Sendable {
         }
     }
 
-    /// V6. A process that was paused needs some turns to notice the time.
+    /// V6: checks the member's memory accounting. A process that was paused needs some turns to notice the time.
     private func check(_ ledger: MemoryLedger, of name: String) {
         if let imbalance = ledger.imbalance { member.kernel.violate(.v6, "in the ledger of \(name), \(imbalance)") }
         guard ledger.hasOverdraft else { return overdraft = nil }

@@ -8,10 +8,10 @@ internal import Simulation
 internal import Storage
 internal import StorageTestKit
 
-/// `holdfast serve` on its machine. Unchecked: only the kernel's thread uses it.
+/// `holdfast serve` on its machine. Unchecked `Sendable`: only the kernel's thread uses it.
 final class MemberService: Service, @unchecked Sendable {
     var features: MemberFeatures
-    /// That of its cluster.
+    /// The model of the member's cluster.
     var model: ClusterModel?
     /// The last entry of the log from which it has forced a new cluster, as its warning says.
     nonisolated(unsafe) private(set) var forcedEntry: (index: UInt64, term: UInt64)?
@@ -29,7 +29,7 @@ final class MemberService: Service, @unchecked Sendable {
     var name: String
     /// Whether it is a copy or will be removed, and so may end with an error.
     var isTemporary = false
-    /// What it has counted for calls, as of the last second.
+    /// The member's usage of its tables for calls, updated every second.
     var usage: [TableUsage] = []
     /// The machines in its `--initial-cluster`.
     var cluster: [String]
@@ -58,7 +58,7 @@ final class MemberService: Service, @unchecked Sendable {
 
     func deleteFolder() { machine.root.children[Self.directory]?.children["member"] = Folder() }
 
-    /// As the member gets them, with its data directory below this path.
+    /// The member's parsed settings, with its data directory below `root`.
     func settings(below root: String = "") -> ServerSettings? {
         let parsed = ServerSettings.parse(arguments: ["--data-dir=\(root)/\(Self.directory)"] + arguments)
         if case .run(let settings, _) = parsed { return settings }
@@ -70,7 +70,7 @@ final class MemberService: Service, @unchecked Sendable {
 
     var peerURL: String { "http://\(name):\(Self.peerPort)" }
 
-    /// Spares the last segment of the log, at whose end no member can tell damage from a torn write.
+    /// Damages the disk, but not the last log segment, at whose end a member cannot tell damage from a torn write.
     func damageDisk(_ random: inout SplitMix64, in chosen: FileRoles? = nil) {
         let (before, roles) = (data.disk, chosen ?? random.pick([.log, .log, .snapshot, .identity] as [FileRoles]))
         let kind = roles == .log ? random.pick([.bitFlipped, .sectorZeroed]) : random.pick(DiskDamage.Kind.allCases)

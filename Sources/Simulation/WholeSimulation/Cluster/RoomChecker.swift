@@ -3,9 +3,10 @@ internal import MVCC
 internal import Replica
 internal import Services
 
-/// K9: a member rejects a write for lack of room, or raises NOSPACE, only if live data leaves no room. Old revisions never justify that.
+/// K9: a member rejects a write for lack of room, or raises NOSPACE, only if live data leaves no room. Old revisions
+/// never justify that.
 ///
-/// It judges by the quota, because no run has enough data to fill the memory of a member.
+/// It checks only the quota, because no run has enough data to fill the memory of a member.
 struct RoomChecker {
     /// What live data left of the quota at the end of the last turn, and a tenth of the quota.
     private var last: (left: Int, tenth: Int)?

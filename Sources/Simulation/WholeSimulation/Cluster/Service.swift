@@ -47,7 +47,7 @@ class Service {
     }
 }
 
-/// A program that uses the client library. Unchecked: only the kernel's thread uses it.
+/// A program that uses the client library. Unchecked `Sendable`: only the kernel's thread uses it.
 final class ClientService: Service, @unchecked Sendable {
     private let body: @Sendable (HoldfastClient) async throws -> Void
 
@@ -61,7 +61,7 @@ final class ClientService: Service, @unchecked Sendable {
             do {
                 try await world.withClient(body)
                 guard !process.isDead else { return }
-                // It has done its job.
+                // The program has finished, so it is not restarted.
                 holds += 1
             } catch let error as HoldfastError where error.kind == .unavailable || error.kind == .lost {
                 guard !process.isDead else { return }

@@ -3,9 +3,10 @@ package import ServerConfiguration
 package import Simulation
 internal import StorageTestKit
 
-/// A member outside the cluster of the run, which no fault hits and only the script controls. The script finds its files below `/NAME`.
+/// A member outside the cluster of the run, which no fault hits and only the script controls. The script finds its
+/// files below `/NAME`.
 ///
-/// Unchecked: a simulation has one thread.
+/// Unchecked `Sendable`: a simulation has one thread.
 package final class SpareSite: @unchecked Sendable {
     /// The user of its clients; nil without authentication.
     package var user: HoldfastClient.Configuration.User?
@@ -69,7 +70,7 @@ package final class SpareSite: @unchecked Sendable {
         member.model = member.world.makeModel()
     }
 
-    /// Copies the disk. The result puts the copy back while the member is stopped.
+    /// Copies the disk, and returns a closure that puts the copy back while the member is stopped.
     package func copyDisk() -> () -> Void {
         { [member, disk = member.data.disk] in (member.data.disk, member.model) = (disk, member.world.makeModel()) }
     }

@@ -26,7 +26,7 @@ final class WholeFaults {
     /// The member that has sent entries or heartbeats in the highest term.
     private var leader: (node: NetworkNode, term: Term)?
     private(set) var phases = [FaultPhase(began: .zero, fault: nil)]
-    /// Rises with each end of all faults.
+    /// Increases each time that all faults are ended.
     private var period = 0
 
     init(_ world: WholeWorld) {
@@ -79,7 +79,8 @@ final class WholeFaults {
         kernel.schedule(at: fault.ends) { [weak self] in self?.end(fault) }
     }
 
-    /// The log is written to space that was reserved. So a full disk has its effect only when a member needs more, and rejects writes.
+    /// Starts a new phase. A full disk starts one only when a member rejects writes, because the log first uses space
+    /// that was reserved.
     func beginPhase() { phases.append(FaultPhase(began: world.elapsed, fault: active.last?.planned.kind)) }
 
     private func end(_ fault: Active) {
@@ -158,7 +159,7 @@ final class WholeFaults {
                 fault)
         case .isolateClients(let target):
             let cut = NodeSet(clients(target, fault).map(\.machine.node))
-            // In one direction, requests take effect without a response.
+            // If only one direction is cut, requests take effect without a response.
             let isOneWay = fault.chance.draw(below: 3) == 0
             lay(
                 .blocks(.all), on: isOneWay ? .oneWay(from: memberNodes, to: cut) : .between(memberNodes, and: cut),
@@ -268,7 +269,7 @@ final class WholeFaults {
     private func suspend(_ member: MemberService, _ fault: Active) {
         member.machine.clock.suspend(at: kernel.now)
         fault.cleanups.append { [kernel] in member.machine.clock.resume(at: kernel.now) }
-        // Also a process that would start meanwhile.
+        // Also holds back a process that would start meanwhile.
         pause(hold(member, fault), fault)
     }
 
@@ -339,7 +340,7 @@ final class WholeFaults {
         guard let place = triggers.firstIndex(where: { $0.point.isMet(by: message) }) else { return }
         let (fault, _, effect) = triggers.remove(at: place)
         let member = world.members[sender.node.position]
-        // When the message has left.
+        // Runs after the message has been sent.
         after(0, in: fault) { [unowned self] in
             switch effect {
             case .losesPower: hold(member, fault).losePower()

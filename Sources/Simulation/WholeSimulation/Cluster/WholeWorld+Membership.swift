@@ -137,7 +137,8 @@ extension WholeWorld {
         kernel.schedule(after: time) { copy.kill() }
     }
 
-    /// Changes the member's disk so that it may lose its last entries unnoticed, once a majority of the others has them.
+    /// Changes the member's disk so that it may silently lose its last entries. Waits until a majority of the others
+    /// has them.
     func takeEntries(from member: MemberService, _ change: @escaping @Sendable (inout SimulatedDisk) -> Void) {
         guard !member.isBeingReplaced else { return }
         member.isBeingReplaced = true
@@ -162,7 +163,7 @@ extension WholeWorld {
         }
     }
 
-    /// Repeats a step until it succeeds, or the time is over.
+    /// Retries a step until it succeeds, or the time is over.
     private func insist(for time: Duration = .seconds(1_000), _ step: () async throws -> Void) async throws {
         let end = elapsed + time
         while elapsed < end {

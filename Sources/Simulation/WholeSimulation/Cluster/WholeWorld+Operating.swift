@@ -35,7 +35,8 @@ extension WholeWorld {
         }
     }
 
-    /// Keeps the files of a stopped member. The result starts them for a while on another machine, from which they dial the members.
+    /// Copies the files of a stopped member. Returns a closure that runs them for a while on another machine, from
+    /// which they dial the members.
     package func keepStrayCopy(of name: String) -> () -> Void {
         guard let member = members.first(where: { $0.machine.name == name }) else { return {} }
         let (disk, token) = (member.data.disk, member.token)
@@ -70,7 +71,7 @@ extension WholeWorld {
         member.startSoon()
     }
 
-    /// Returns the configuration of its clients.
+    /// Starts the second site, and returns the configuration for its clients.
     package func startSecondSite() throws -> HoldfastClient.Configuration {
         let machine = addMachine("s1")
         let member = MemberService(on: machine, among: [machine], features, makeModel(), in: self)
@@ -88,7 +89,8 @@ extension WholeWorld {
         return member.settings(below: "/\(member.machine.name)")
     }
 
-    /// Copies the disk of the second site, which has no model from then on. The result puts the copy back while that site is down.
+    /// Copies the disk of the second site, which has no model from then on. Returns a closure that puts the copy back
+    /// while that site is down.
     package func copySecondSite() -> () -> Void {
         guard let member = secondSite else { return {} }
         member.model = nil

@@ -5,12 +5,12 @@ package import Simulation
 
 /// One whole run: the members, the processes of clients and the faults, under the control of a script.
 ///
-/// Unchecked: only tasks of the simulation use it, and they run on one thread.
+/// Unchecked `Sendable`: only tasks of the simulation use it, and they run on one thread.
 package final class WholeWorld: @unchecked Sendable {
     package typealias Script = @Sendable (WholeWorld) async throws -> Void
 
     package let options: RunOptions
-    /// For clients that are started from now on.
+    /// The user of clients that are started from now on.
     package var user: HoldfastClient.Configuration.User?
     /// Whether faults that damage a disk or replace a member are left out, because the script replaces all disks.
     package var keepsDisks = false
@@ -49,7 +49,7 @@ package final class WholeWorld: @unchecked Sendable {
 
     /// How long a script may take before its faults, and after them.
     private static let patience = Duration.seconds(300)
-    /// After the end of the faults. It covers the longest pause between retransmissions.
+    /// The time limit for a recovery after the faults have ended. It covers the longest pause between retransmissions.
     private static let recoveryTimeMax = Duration.seconds(60)
     package static let clientsMax = 40
 
@@ -211,7 +211,8 @@ package final class WholeWorld: @unchecked Sendable {
         return max(calm, elapsed - (kernel.now - kernel.stalledUntil))
     }
 
-    /// The members that are down or paused, each with the counts that change when it runs and stops again.
+    /// The members that are down or paused. Each element includes the member's counts of starts and pauses, so it
+    /// changes if the member runs and stops again.
     package var stoppedMembers: Set<String> {
         let stopped = serving.filter { !$0.isBeingReplaced && !$0.isTemporary && $0.process?.isPaused != false }
         return Set(stopped.map { "\($0.name) after \($0.starts) starts and \($0.process?.timesPaused ?? 0) pauses" })
@@ -249,7 +250,7 @@ package final class WholeWorld: @unchecked Sendable {
         try await HoldfastClient.connected(with: configuration(), body)
     }
 
-    /// The same, once each member has served a write.
+    /// Like `withClient`, but waits until each member has served a write.
     package func withRecoveredCluster<Result>(_ body: (HoldfastClient) async throws -> Result) async throws -> Result {
         for member in serving {
             var configuration = try HoldfastClient.Configuration(endpoints: [member.endpoint])
@@ -258,7 +259,7 @@ package final class WholeWorld: @unchecked Sendable {
                 let end = elapsed + Self.recoveryTimeMax
                 while true {
                     do {
-                        // A lease leaves no revision behind.
+                        // Writes a lease, because that creates no revision.
                         return try await client.revoke(client.grantLease(timeToLive: .seconds(10)).id)
                     } catch {
                         if elapsed > end { violate(.v5, "\(member.machine.name) does not recover: \(error)") }

@@ -8,7 +8,7 @@ package enum CopySequences {
 
     package enum Event: Equatable, Sendable {
         case restore(Side), setBack(Side), move(Side), rebuild(Side)
-        /// Of the topic, or of all keys.
+        /// Deletes the topic, or all keys.
         case deletion(Side)
         /// The retention of a topic, or a compaction.
         case trimming(Side)
@@ -28,7 +28,7 @@ package enum CopySequences {
 
     package struct Report: Sendable {
         package var sequences = 0
-        /// Those at whose end the copy has stopped.
+        /// The number of sequences at whose end the copy has stopped.
         package var stopped = 0
         package var violation: String?
     }
@@ -43,10 +43,11 @@ package enum CopySequences {
         return report
     }
 
-    /// One of 256 parts that together have all sequences of six common events, and of five with moves and rebuilds.
+    /// Searches one of 256 parts. Together they have all sequences of six common events, and all of five events that
+    /// include moves and rebuilds.
     package static func search(part: Int) -> Report {
         let first = [allEvents[part % allEvents.count], allEvents[part / allEvents.count % allEvents.count]]
-        // A short sequence explains a violation best.
+        // Short sequences come first, because they explain a violation best.
         var searches = (1...3).map { (allEvents, $0, [Event]()) } + [(allEvents, 5, first)]
         if first.allSatisfy(commonEvents.contains) { searches.append((commonEvents, 6, first)) }
         var total = Report()
@@ -72,13 +73,14 @@ protocol CopyModel {
     static func trim(_ site: inout Site)
     /// What a restore does to the data, after it has raised the revision.
     static func restore(_ site: inout Site)
-    /// Nothing records then where the data so far has come from, so the checker allows an opposite copy to take it back.
+    /// Deletes the copy's position. The origin of the data so far is then unknown, so the checker allows an opposite
+    /// copy to copy it back.
     mutating func deletePosition()
 
     static func run(from source: Site, to destination: inout Site) throws(ReaderStop)
     static func reset(after stop: ReaderStop?, from source: Site, to destination: inout Site)
     static func startAfterLastCopy(from source: Site, to destination: inout Site)
-    /// What is wrong with the destination.
+    /// A violation in the destination, if there is one.
     static func violation(from source: Site, to destination: Site, hasCaughtUp: Bool) -> String?
 }
 

@@ -14,13 +14,13 @@ struct MirrorModel: CopyModel {
     private var position: MirrorPosition?
     private var written: Int64 = 0
 
-    // Only the checker reads these sets of keys.
-    /// Those that were put since the last copy of all keys.
+    // Only the checker reads the following sets of keys.
+    /// The keys that were put since the last copy of all keys.
     private var received: UInt64 = 0
     private var repeated: UInt64 = 0
-    /// Those from before the position was deleted.
+    /// The keys that were copied before the position was deleted.
     private var unrecorded: UInt64 = 0
-    /// Those that clients have changed here, and those from before a `--rev`.
+    /// The keys that need not match: those that clients have changed here, and those from before a `--rev`.
     private var waived: UInt64 = 0
 
     mutating func deletePosition() { (position, unrecorded) = (nil, unrecorded | received) }

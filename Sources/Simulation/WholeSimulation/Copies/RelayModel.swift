@@ -6,7 +6,7 @@ struct RelayModel: CopyModel {
         var id: UInt64
         var offset: Int64
         var revision: Int64
-        /// The offset after the message before it.
+        /// The offset that follows the previous message.
         var follows: Int64
     }
 
@@ -19,14 +19,14 @@ struct RelayModel: CopyModel {
     private var position: RelayPosition?
     private var written: Int64 = 0
 
-    // Only the checker reads these sets of IDs.
-    /// All that the cluster has had, and those since the topic was created.
+    // Only the checker reads the following sets of message IDs.
+    /// All messages that the cluster has had, and those since the topic was created.
     private var published: UInt64 = 0
     private var inTopic: UInt64 = 0
     private var repeated: UInt64 = 0
-    /// Those from before the position was deleted.
+    /// The messages that were copied before the position was deleted.
     private var unrecorded: UInt64 = 0
-    /// Those that the operator has agreed to go without.
+    /// The messages that the operator has agreed to skip.
     private var waived: UInt64 = 0
     /// The copies since the operator last compared the two sides.
     private var unreviewed: UInt64 = 0

@@ -6,7 +6,7 @@ internal import StorageTestKit
 final class Folder {
     var disk = SimulatedDisk()
     var children: [String: Folder] = [:]
-    /// Follow their names through renames.
+    /// The open files, whose names are updated by renames.
     var openFiles: [OpenFile] = []
 
     /// The size of a disk that no fault has filled.

@@ -22,7 +22,8 @@ class Descriptor {
     final func changed() { for poll in polls { poll.notice(self) } }
 }
 
-/// The open descriptors of all processes. Their numbers differ, so that any process or the kernel can close one.
+/// The open descriptors of all processes. Their numbers are unique across processes, so that any process or the kernel
+/// can close one.
 struct DescriptorTable {
     private var open: [Descriptor?] = []
 

@@ -10,7 +10,6 @@ extension Kernel {
 
     func carryOut(_ call: clinux_call, _ a: Int, _ b: Int, _ c: Int, _ d: Int) throws(CallFailure) -> Int {
         if call == .CLINUX_CALL_CLOSE { return close(a) }
-        // The kernel's own actions may free objects of a process, or cancel its task.
         let process = process
         switch call {
         case .CLINUX_CALL_COUNTER_RING: try ring(find(a))
@@ -66,7 +65,7 @@ extension Kernel {
             return 0
         case .CLINUX_CALL_PROCESSORS: return 2
         case .CLINUX_CALL_MEMORY_BYTES: return Machine.memoryBytes
-        // All simulated processes share one real one, so each has only what it has counted itself.
+        // All simulated processes share one real process, so resident memory is only what a fault has set.
         case .CLINUX_CALL_RESIDENT_BYTES: return machine.residentBytes
         case .CLINUX_CALL_SPAWN: return Int(Errno.notSupported.rawValue)
         case .CLINUX_CALL_THREAD_START:

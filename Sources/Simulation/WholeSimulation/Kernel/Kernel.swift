@@ -7,12 +7,13 @@ internal import Synchronization
 
 /// The machines of a run, with their processes, threads and tasks, on one real thread. A seed decides what runs next.
 ///
-/// A thread runs until it makes a system call that waits, and a task until it suspends. Time advances only when no task is ready.
+/// A thread runs until it makes a system call that waits, and a task until it suspends. Time advances only when no task
+/// is ready.
 ///
-/// Unchecked: only the thread in ``run(until:)`` uses it, except for ``noteUseFromOutside()``.
+/// Unchecked `Sendable`: only the thread in ``run(until:)`` uses it, except for ``noteUseFromOutside()``.
 final class Kernel: @unchecked Sendable {
     private enum Event {
-        /// Only counts if the thread is still in the wait with this number.
+        /// Resumes a thread, but only if it is still in the wait with this number.
         case resume(SimulatedThread, wait: Int)
         case action(() -> Void)
     }
@@ -27,7 +28,7 @@ final class Kernel: @unchecked Sendable {
     var counters = Counters()
     private(set) var violations: [Violation] = []
     var network: SimulatedNetwork
-    /// For the order of threads and tasks, and the latency of disks.
+    /// The random stream for the order of threads and tasks, and for the latency of disks.
     var random: SplitMix64
     /// The time until a thread runs after it was woken.
     let wakeDelay: DelayDistribution

@@ -26,7 +26,7 @@ final class Machine {
     var balancedConnections = 0
     private var lastPort = ports.lowerBound
 
-    /// For sockets that choose none.
+    /// The ephemeral ports, for sockets that bind none.
     private static let ports: ClosedRange<UInt16> = 32_768...60_999
     static let memoryBytes = 1 << 30
     /// 10.0.0.1

@@ -1,4 +1,5 @@
-// `Task.sleep` of Swift 6.3 passes the runtime's hooks by, but asks the task's executor first. That protocol is experimental.
+// `Task.sleep` of Swift 6.3 bypasses the runtime's hooks, but asks the task's executor first. That protocol is
+// experimental.
 #if compiler(>=6.3) && compiler(<6.4)
     @_spi(ExperimentalScheduling) internal import _Concurrency
     internal import LinuxSystem

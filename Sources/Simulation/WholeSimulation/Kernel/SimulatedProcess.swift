@@ -4,10 +4,10 @@ internal import Simulation
 
 /// A process of a simulated machine, and the executor of its tasks.
 ///
-/// A killed process is not removed. It loses its sockets and files at once, all its further system calls fail, and its task is cancelled. So it
-/// has no more effect, and still frees its memory.
+/// A killed process is not removed. It loses its sockets and files at once, all its further system calls fail, and its
+/// task is cancelled. So it has no more effect, and still frees its memory.
 ///
-/// Unchecked: only the kernel's thread uses it, except for ``enqueue(_:)``.
+/// Unchecked `Sendable`: only the kernel's thread uses it, except for ``enqueue(_:)``.
 final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
     let kernel: Kernel
     let machine: Machine
@@ -48,7 +48,7 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
     func enqueue(_ job: consuming ExecutorJob) {
         let job = UnownedJob(job)
         guard CurrentSimulation.system === kernel else {
-            // The run fails, or has ended. The task can still go on to its end.
+            // The run fails, or has ended. The task continues on another thread, so that it can end.
             kernel.noteUseFromOutside()
             try? DetachedThread.start(name: "escaped") { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
             return
@@ -94,7 +94,7 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
 
     // MARK: Sleeping
 
-    /// A task that sleeps. Unchecked: only the kernel's thread uses it.
+    /// A task that sleeps. Unchecked `Sendable`: only the kernel's thread uses it.
     private final class Sleeper: @unchecked Sendable {
         var continuation: CheckedContinuation<Void, Never>?
         func wake() { continuation.take()?.resume() }

@@ -39,7 +39,7 @@ final class SimulatedSocket: Descriptor {
     var userTimeout = Duration.seconds(924)
     var keepAlive = (idle: Duration.seconds(7_200), interval: Duration.seconds(75), count: 9)
 
-    /// Nil once that end no longer exists.
+    /// The other end of the connection; nil once that no longer exists.
     private weak var peer: SimulatedSocket?
     private var peerMachine: Machine?
     private var tap: (any StreamTap)?
@@ -191,7 +191,7 @@ final class SimulatedSocket: Descriptor {
         switch kernel.network.route(segment.kind, bytes: segment.byteCount, from: from, to: to, at: kernel.now) {
         case .arrives(let arrival, _):
             segment.due = arrival.due
-            // Members have checksums of their own, for what that of TCP misses.
+            // Members have their own checksums, which detect the corruption that TCP's checksum misses.
             if arrival.isCorrupted, segment.kind != .clientRequest, case .data(var bytes) = segment.content {
                 bytes[kernel.random.draw(below: bytes.count)] ^= 1
                 segment.content = .data(bytes)
@@ -215,7 +215,7 @@ final class SimulatedSocket: Descriptor {
 
     private func awaitFirstSegment() {
         guard let first = output.first else { return }
-        // The time of a segment runs while it waits behind others, as with selective acknowledgements.
+        // A segment's retransmission timer runs while it waits behind others, as with selective acknowledgements.
         let since = failures == 0 ? first.sent : kernel.now
         let due = first.due ?? max(kernel.now, since + Self.retransmission.data * (1 << min(failures, 6)))
         if first.due == nil { kernel.stalledUntil = max(kernel.stalledUntil, due) }
@@ -294,7 +294,7 @@ final class SimulatedSocket: Descriptor {
             isForgotten = true
             fail(.connectionReset)
         } else if state == .open {
-            // As Linux does, if the program has not read everything.
+            // Linux also resets the connection if the program has not read everything.
             if unreadBytes > 0 { abort() } else { finishOutput() }
         }
     }

@@ -7,7 +7,7 @@ enum AgeTarget {
         "age", "encrypted files, and their keys", dictionary: ["-> X25519 ", "-> scrypt ", "--- ", "\n", "age1"],
         seeds: seeds, check: check)
 
-    /// None without OpenSSL.
+    /// Empty without OpenSSL.
     private static let keys = (try? [AgeIdentity(secret: [UInt8](repeating: 0x42, count: 32))]) ?? []
     /// The word `plain`, encrypted to that key.
     private static let file =

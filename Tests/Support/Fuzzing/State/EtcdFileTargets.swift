@@ -64,7 +64,7 @@ enum EtcdFileTargets {
         return file
     }
 
-    /// Each state as a backup of ours, and as the snapshot of an etcd that has nothing of ours.
+    /// Each state as a Holdfast backup, and as a plain etcd snapshot without Holdfast's data.
     @Sendable
     private static func snapshotSeeds() -> [[UInt8]] {
         StateSeeds.states.compactMap { try? BoltContents(reading: written($0)) }.flatMap { contents in
