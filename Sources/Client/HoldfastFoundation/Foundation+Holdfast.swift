@@ -55,7 +55,8 @@ extension Value {
 }
 
 extension RequestID {
-    /// An ID of the application, which is rejected once `date` is longer ago than ``RequestID/lifetime``.
+    /// A request ID that the application has chosen. It is rejected once `date` is more than ``RequestID/lifetime``
+    /// ago.
     public init(_ name: String, createdAt date: Date) {
         self.init(name, createdAt: Int64(exactly: date.timeIntervalSince1970.rounded(.down)) ?? 0)
     }

@@ -4,7 +4,7 @@
 
 /// A topic or a prefix of keys, in one cluster.
 package struct CopyPlace: Hashable, Sendable {
-    /// The same for a cluster and all its restores and moves.
+    /// Identifies the cluster across all its restores and moves.
     var origin: String
     var history: String
     /// Escaped, so that it has no space.
@@ -12,7 +12,7 @@ package struct CopyPlace: Hashable, Sendable {
 }
 
 extension CopyPlace {
-    /// etcd has no history, so its cluster ID stands for the cluster.
+    /// etcd has no history ID, so its cluster ID identifies the cluster.
     package init(_ name: String, at cursor: String) {
         let parts = cursor.utf8.split(separator: UInt8(ascii: "-")).map { String(decoding: $0, as: UTF8.self) }
         if parts.count >= 3, parts[0] != "0" {
@@ -23,13 +23,15 @@ extension CopyPlace {
     }
 }
 
-/// The places that the data of a copy has come through. The third rule rejects a copy into one of them, which ends circles of any length.
+/// The places through which the data of a copy has passed. A copy into one of them is rejected, which prevents cycles
+/// of any length.
 package struct CopyRoute: Hashable, Sendable {
-    /// The position of another copy into this one's source. It is written together with its data.
+    /// Another copy that writes into this copy's source, as its stored position describes it. The position is written
+    /// together with the data.
     package struct Feeder {
         let route: CopyRoute
         let written: Int64
-        /// Whether it may have written data since.
+        /// Whether it may have written data after its position.
         let isWriting: Bool
 
         package init(_ route: CopyRoute, written: Int64, isWriting: Bool = false) {
@@ -38,9 +40,10 @@ package struct CopyRoute: Hashable, Sendable {
     }
 
     var places: [CopyPlace]
-    /// The source's revision at an explicit start. Where its data had come from until then does not count.
+    /// The source's revision at an explicit start. Copies that wrote into the source before that revision are ignored.
     var accepted: Int64 = 0
-    /// The target's history at that start, which says that the target is a separate cluster from others of its origin.
+    /// The target's history ID at that start. While it is unchanged, the target counts as separate from other clusters
+    /// with the same origin.
     var acceptedIn = ""
 
     package init(from source: CopyPlace) { places = [source] }
@@ -50,7 +53,8 @@ package struct CopyRoute: Hashable, Sendable {
         (places, accepted, acceptedIn) = ([source], revision, target.history)
     }
 
-    /// Adds the places that the source's data from a revision on may have come through.
+    /// Adds the places through which the source's data may have passed since a revision. Throws if the target is one of
+    /// them.
     ///
     /// - Parameter overlap: whether two names in one cluster have data in common.
     package mutating func admit(

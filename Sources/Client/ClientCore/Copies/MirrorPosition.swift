@@ -4,9 +4,11 @@
 
 internal import Bytes
 
-/// How far `make-mirror` has come. It is stored in the destination before or with the keys that it covers, never after them.
+/// The progress of `make-mirror`. It is stored in the destination before or with the keys that it covers, never after
+/// them.
 package struct MirrorPosition: Hashable, Sendable {
-    /// What is written in several transactions. A run that finds this writes all of it again.
+    /// A step that takes several transactions and may be incomplete. A run that finds it in the position writes all of
+    /// it again.
     package enum Unfinished: String, Sendable {
         /// All keys as of ``revision``.
         case keys
@@ -22,7 +24,7 @@ package struct MirrorPosition: Hashable, Sendable {
     package private(set) var unfinished: Unfinished?
     package private(set) var route: CopyRoute
 
-    /// That of a first run.
+    /// The position of a first run.
     package init(from source: CopyPlace, at cursor: String, to target: CopyPlace) {
         (self.target, self.cursor, route) = (target.name, cursor, CopyRoute(from: source))
     }
@@ -45,9 +47,10 @@ package struct MirrorPosition: Hashable, Sendable {
         one.utf8.starts(with: other.utf8) || other.utf8.starts(with: one.utf8)
     }
 
-    /// Applies the third rule to the changes from a revision on.
+    /// Checks that copying the changes from a revision on forms no cycle: see ``CopyRoute``.
     ///
-    /// - Parameter others: the positions that the source has, each with the revision of its key.
+    /// - Parameter others: the positions of other copies that are stored in the source, each with the revision of its
+    ///   key.
     package mutating func admit(
         since revision: Int64, from source: CopyPlace, beside others: [(position: Self, written: Int64)],
         to target: CopyPlace

@@ -2,11 +2,12 @@
     internal import Mutations
 #endif
 
-/// Why a reader with a stored position cannot go on. A relay and `make-mirror` then need a reset, and a feed starts from a snapshot.
+/// Why a reader with a stored position cannot continue. A relay and `make-mirror` then need a reset, and a feed starts
+/// from a snapshot.
 package enum ReaderStop: Error, Hashable, Sendable {
-    /// The source was restored: it may have lost data, but repeats no number.
+    /// The source was restored: it may have lost data, but reuses no revision or offset.
     case restored
-    /// The source uses numbers again, or is another cluster.
+    /// The source reuses revisions or offsets for other data, or is another cluster.
     case diverged
     /// The source has deleted the next message, or compacted the next change.
     case gone
@@ -14,13 +15,14 @@ package enum ReaderStop: Error, Hashable, Sendable {
     case targetDeleted
     /// There is no position, and the target has data.
     case needsStart
-    /// The data has come through the target. See ``CopyRoute``.
+    /// The data has already passed through the target, so the copies form a cycle. See ``CopyRoute``.
     case circle
 
-    /// What the source says about the cursor of a position, and about what comes next.
+    /// Whether the source's history continues the cursor of a position, and whether it still has the next item.
     package enum Source: Sendable { case continues, restored, diverged, lacksNext }
 
-    /// The first two rules. Nil if the reader may apply what comes next.
+    /// Checks that the source continues the position, and that a reader without a position has an empty target. Nil if
+    /// the reader may continue.
     ///
     /// - Parameter source: nil if there is no position.
     package init?(source: Source?, targetHasData: Bool) {

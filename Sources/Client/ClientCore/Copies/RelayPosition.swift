@@ -8,9 +8,9 @@ internal import Bytes
 package struct TopicFacts: Sendable {
     package let place: CopyPlace
     package let cursor: String
-    /// Changes if the topic is deleted and created again.
+    /// Identifies this instance of the topic: it changes if the topic is deleted and created again.
     package let initial: Int64
-    /// From the oldest message up to the next one.
+    /// The offsets of the stored messages.
     package let offsets: Range<Int64>
 
     package init(_ name: String, cursor: String, initial: Int64, offsets: Range<Int64>) {
@@ -20,13 +20,13 @@ package struct TopicFacts: Sendable {
     var revision: Int64 { cursor.split(separator: "-").dropFirst(2).first.flatMap { Int64($0) } ?? 0 }
 }
 
-/// How far a relay has come, and all that it decides. Names of topics are escaped.
+/// The position of a relay, and the logic that decides whether the relay continues. Names of topics are escaped.
 package struct RelayPosition: Hashable, Sendable {
     /// The target of a relay that runs a function. No topic of a client can have this name.
     package static let function = "$function"
 
     package let topic: String
-    /// Empty after a reset that did not know it.
+    /// The target topic, or ``function``. Empty after a reset that did not know the target.
     package private(set) var target: String
     /// ``TopicFacts/initial`` of the target.
     private var targetStart: Int64?
@@ -53,7 +53,7 @@ package struct RelayPosition: Hashable, Sendable {
 
     package var copiesTopic: Bool { !target.isEmpty && target != Self.function }
 
-    /// Why a relay may not go on; nil if it may.
+    /// Why a relay must stop; nil if it may continue.
     ///
     /// - Parameter copies: nil if the target is no topic, or does not exist.
     package static func stop(at position: Self?, _ answer: ReaderStop.Source, into copies: TopicFacts?) -> ReaderStop? {
@@ -69,7 +69,8 @@ package struct RelayPosition: Hashable, Sendable {
         return copies.map { $0.initial != targetStart ?? $0.initial } ?? true
     }
 
-    /// `--reset continue`: accepts the one reason for the stop, and no other. Throws it if it leaves the next offset in doubt.
+    /// Implements `--reset continue`: accepts this one reason for the stop. Throws the reason if it leaves the next
+    /// offset in doubt.
     package mutating func accept(_ stop: ReaderStop, of source: TopicFacts, into copies: TopicFacts?) throws(ReaderStop)
     {
         #if Mutations
@@ -83,7 +84,7 @@ package struct RelayPosition: Hashable, Sendable {
         }
     }
 
-    /// Applies the third rule to the messages from a revision on, and checks that the target is still the same topic.
+    /// Checks that copying the messages from a revision on forms no cycle, and that the target is still the same topic.
     package mutating func admit(
         since revision: Int64, at cursor: String, fedBy feeders: [CopyRoute.Feeder], into copies: TopicFacts?
     ) throws(ReaderStop) {

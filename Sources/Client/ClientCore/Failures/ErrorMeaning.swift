@@ -6,9 +6,11 @@ package import EtcdAPI
 package import GRPC
 package import HoldfastAPI
 
-/// What the error of one attempt means. A member states that in trailers; for other servers it is in `FixedErrors`.
+/// The meaning of one attempt's error. A member reports it in trailers. For other servers it is looked up in
+/// `FixedErrors`.
 package struct ErrorMeaning: Sendable {
-    /// With the code that belongs to its text: etcd sends a few errors, such as "too many requests", with the code Unknown.
+    /// The status, with the code that belongs to its text: etcd sends a few errors, such as "too many requests", with
+    /// the code Unknown.
     package let status: Status
     /// Set if the error is one of etcd's.
     package let etcdError: EtcdError?
@@ -26,7 +28,7 @@ package struct ErrorMeaning: Sendable {
                 return
             }
         #endif
-        // etcd can report a full store for a write that it has applied. Unlike a member, it states no outcome.
+        // etcd can report a full store for a write that it has applied. Unlike a member, it reports no outcome.
         let isInDoubt = etcdError == .noSpace && CallEnd.reportsNotApplied(trailers) == nil
         isRejection =
             fixed.isRejection && !isInDoubt || trailers.first(AttemptOutcome.field) == Array("not-applied".utf8)
@@ -38,7 +40,7 @@ package struct ErrorMeaning: Sendable {
     /// Whether the same call may succeed a little later, or on another member.
     package var isPassing: Bool { errorClass == .retry || declinedHealth != nil }
 
-    /// The condition of a member that has rejected a call because it is sick; nil for other errors.
+    /// The health of a member that has declined a call because it is unhealthy; nil for other errors.
     package var declinedHealth: MemberHealth? {
         errorClass == .memberUnable ? .unable : errorClass == .memberSlow ? .slow : nil
     }

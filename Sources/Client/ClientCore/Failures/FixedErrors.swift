@@ -16,7 +16,7 @@ enum FixedErrors {
         // A watcher is rejected in a response, which has no trailers.
         ("holdfast: the quota of …", .quota, true),
 
-        // Members of 0.3.0 state no classes.
+        // Members of 0.3.0 report no error classes.
         (Failover.unablePrefix + "…", .memberUnable, true),
         (Failover.slowPrefix + "…", .memberSlow, true),
         (Failover.diskFull, .diskFull, true),
@@ -32,7 +32,7 @@ enum FixedErrors {
         ("holdfast: the response would take …", .split, true),
         ("holdfast: the write was applied …", .giveUp, false),
         ("holdfast: this needs feature level …", .featureLevel, true),
-        // They need an expiry in a request ID.
+        // Members of 0.3.0 require an expiry in a request ID.
         ("holdfast: holdfast-request-id must be …", .featureLevel, true),
         ("holdfast: id must be the holdfast-request-id of the write", .featureLevel, true),
         ("holdfast: … needs feature level …: run `holdfast upgrade finish`", .featureLevel, true),

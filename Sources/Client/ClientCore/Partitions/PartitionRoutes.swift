@@ -3,14 +3,15 @@ internal import EtcdAPI
 public import HoldfastAPI
 internal import Protobuf
 
-/// The partition table of a group: which member owns which partition. Read once, then updated with the events of a watch.
+/// The partition table of a group: which worker owns which partition. Read once, then updated with the events of a
+/// watch.
 public struct PartitionRoutes: Sendable {
     /// The assignment of one partition.
     public struct Place: Hashable, Sendable {
-        /// The number of the member that owns the partition; 0 for none.
+        /// The number of the worker that owns the partition; 0 for none.
         public var owner: Int64
         public var epoch: Int64
-        /// The number of the member that gets the partition once the owner has released it; 0 if it stays.
+        /// The number of the worker that gets the partition once the owner has released it; 0 if it stays.
         public var next: Int64
         /// Whether the owner has been asked to release the partition.
         public var isRecalled: Bool
@@ -22,14 +23,14 @@ public struct PartitionRoutes: Sendable {
     /// The last decision of an operator about moves.
     public private(set) var decision: PartitionDecisionMessage?
     private var members: [Int64: PartitionMemberMessage]
-    /// The members that consume a topic as those from before feature level 7 do.
+    /// The workers that consume a topic in the way that was used before feature level 7.
     private var earlierConsumers: Set<Int64>
     private var blocks: [UInt64: PartitionBlockMessage]
-    /// Of the partitions that splits and merges have changed, or are about to.
+    /// The shapes of the partitions that splits and merges have changed, or are about to.
     private var shapes: [Int: PartitionShapeMessage] = [:]
     /// For each initial partition that is split: its further partitions.
     private var parts: [Int: Set<Int>] = [:]
-    /// The number after the last one of any block.
+    /// One more than the highest partition number in any block.
     private var end = 0
 
     public init(_ table: PartitionTableResponse) {
@@ -75,10 +76,10 @@ public struct PartitionRoutes: Sendable {
         end = max(end, Int(block.first) + Int(block.count))
     }
 
-    /// Splits raise it. It includes the numbers that merges have left unused.
+    /// The number of partitions. Splits raise it, and it includes the numbers that merges have left unused.
     public var count: Int { max(Int(settings.partitions), end) }
 
-    /// Nil for a whole initial partition that stays so.
+    /// Nil for an initial partition that is not split, and not about to be.
     public func shape(of partition: Int) -> PartitionShapeMessage? { shapes[partition] }
 
     public subscript(partition: Int) -> Place {
@@ -87,14 +88,14 @@ public struct PartitionRoutes: Sendable {
         }
         let index = partition - Int(block.first)
         func value(_ list: [Int64]) -> Int64 { index < list.count ? list[index] : 0 }
-        // Members that have left own no partitions and get none.
+        // Workers that have left own no partitions and get none.
         func member(_ number: Int64) -> Int64 { members[number] == nil ? 0 : number }
         return Place(
             owner: member(value(block.owners)), epoch: value(block.epochs), next: member(value(block.next)),
             isRecalled: value(block.recalled) != 0)
     }
 
-    /// The partitions whose places may differ from those of an earlier table, in ascending order.
+    /// The partitions whose assignments may differ from those of an earlier table, in ascending order.
     public func partitions(changedSince old: PartitionRoutes?) -> [Int] {
         guard let old, old.count == count, old.members.keys == members.keys,
             let length = blocks[0].map({ Int($0.count) }), length > 0, old.blocks[0]?.count == blocks[0]?.count
@@ -111,7 +112,7 @@ public struct PartitionRoutes: Sendable {
 
     public func member(_ number: Int64) -> PartitionMemberMessage? { members[number] }
 
-    /// The numbers of all members, in the order in which they joined.
+    /// The numbers of all workers, in the order in which they joined.
     public var memberNumbers: [Int64] { members.keys.sorted() }
 
     /// Whether the group consumes a topic, and has not recorded how.
@@ -119,7 +120,7 @@ public struct PartitionRoutes: Sendable {
         settings.consumers == nil && (!earlierConsumers.isEmpty || namesConsumerGroup(settings.note.utf8))
     }
 
-    /// Whether ``partition(of:)`` is known to be where the work on a key is.
+    /// Whether ``partition(of:)`` is known to return the partition that processes a key.
     public var routesKeys: Bool { !hasOnlyEarlierConsumers && settings.consumers?.key != "" }
 
     /// The partition of a key.

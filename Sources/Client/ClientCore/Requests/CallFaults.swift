@@ -1,14 +1,14 @@
 package import EtcdAPI
 
-/// Puts faults at exact points of calls. Only the simulation has one.
+/// Injects faults at exact points of calls. Only the simulation uses it.
 package protocol CallFaultSource: Sendable {
     /// Called in the task that makes the call, or on the client's thread for its own calls.
     func faults(of method: AnyMethod, _ request: [UInt8]) -> (any CallFaults)?
 }
 
-/// Is asked at each point of one call.
+/// The faults of one call. The client consults it at each ``CallPoint``.
 package protocol CallFaults: AnyObject, Sendable {
-    /// Called in the task of the call, which does not go on until this returns.
+    /// Called in the task of the call, which does not continue until this returns.
     func wait(at point: CallPoint) async
 
     /// Whether the attempt ends here, as if its connection had been cut.

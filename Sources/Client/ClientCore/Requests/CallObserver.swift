@@ -3,7 +3,7 @@ package import HoldfastAPI
 
 /// Sees all calls of clients, with their messages. The simulation checks responses with it.
 package protocol CallObserver: Sendable {
-    /// Called before the first attempt. The result gets the rest of the call, on the client's thread.
+    /// Called before the first attempt. The returned observation receives the rest of the call, on the client's thread.
     func begin(_ call: ObservedCall) -> any CallObservation
 }
 
@@ -51,7 +51,7 @@ package struct ObservedCall: Sendable {
 
     package let method: AnyMethod
     package let message: [UInt8]
-    /// Tells apart the clients that exist at the same time.
+    /// Distinguishes the clients that exist at the same time.
     package let client: ObjectIdentifier
     package let endpoints: [String]
     package let user: String?

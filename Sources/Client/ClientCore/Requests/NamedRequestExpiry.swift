@@ -1,7 +1,8 @@
 /// The expiry of a request ID that the application has chosen, for clusters below feature level 7.
 ///
-/// Such a cluster rejects an ID that comes again with another expiry, and a program that has restarted knows only the name. So expiries are
-/// multiples of six hours of cluster time. A request uses the third one from now; if that is rejected, its first attempt has used one of the two before.
+/// Such a cluster rejects an ID that is sent again with another expiry, and a program that has restarted knows only the
+/// name. So expiries are multiples of six hours of cluster time. A request uses the third multiple from now. If that is
+/// rejected, the first attempt has used one of the two before.
 public enum NamedRequestExpiry {
     public static let stepMilliseconds: UInt64 = 6 * 3_600_000
 

@@ -7,7 +7,7 @@
 /// A link has at most one address of each family, because a member with IPv4 and IPv6 is still one member, and may listen on only one.
 public struct AddressBook<Address: Hashable & Sendable>: Sendable {
     private struct Link {
-        /// The position in the configuration.
+        /// The index of the endpoint in the configuration.
         var endpoint: Int
         var addresses: [Address] = []
         var isUsed = true
@@ -61,6 +61,6 @@ public struct AddressBook<Address: Hashable & Sendable>: Sendable {
         return added
     }
 
-    /// Its index can be used again.
+    /// Removes a link. Its index can then be used again.
     public mutating func remove(_ link: EndpointID) { links[link.index].isUsed = false }
 }

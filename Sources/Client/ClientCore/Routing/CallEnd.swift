@@ -2,9 +2,10 @@
 public enum CallEnd: Hashable, Sendable {
     case responded
     case failed(isPassing: Bool, Effect)
-    /// The member has not applied the attempt, because it is sick.
+    /// The member has not applied the attempt, because it is unhealthy.
     case declined(MemberHealth)
-    /// The same because of a full disk or a CORRUPT alarm, which is the result of the call unless another member is better.
+    /// The member has not applied the attempt, because of a full disk or a CORRUPT alarm. This becomes the result of
+    /// the call unless another member is healthier.
     case unfit
 
     /// The effect of a failed call on the data.

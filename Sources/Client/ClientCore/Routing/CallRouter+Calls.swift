@@ -31,7 +31,7 @@ extension CallRouter {
         if !waiting.contains(ticket) { waiting.append(ticket) }
     }
 
-    /// Until when it is better to wait than to send the call to this member; nil to send it.
+    /// The time until which the call should wait instead of going to this member; nil to send it now.
     private mutating func wait(
         before endpoint: EndpointID, for call: RoutedCall, _ now: Instant, _ effects: inout [Effect]
     )
@@ -43,7 +43,7 @@ extension CallRouter {
                 return since + limits.connectionGrace
             }
         }
-        // A call that cannot be repeated would be lost at a member that has stopped since its last response.
+        // A call that cannot be retried would be lost at a member that has stopped since its last response.
         if !call.plan.isRepeatable, failsOver, !hasSeveralLinks, health == .silent { return now + limits.checkInterval }
         guard !call.plan.isRepeatable, hasSeveralLinks, health != .silent, heardAt + limits.probeTimeout < now,
             now + limits.probeTimeout < call.plan.deadline
@@ -52,14 +52,15 @@ extension CallRouter {
         return now + limits.probeTimeout
     }
 
-    /// A member that has not just said that it serves may decline the call. Others get no metadata, which keeps their calls cheap.
+    /// Decides whether the member may decline the call. It may if it has not recently confirmed its health. Other calls
+    /// carry no failover metadata, which keeps them cheap.
     private func patience(of call: RoutedCall, at endpoint: EndpointID, _ now: Instant) -> Patience {
         let index = endpoint.index
         if members[index].health == .serving {
             let isConfirmed = members[index].confirmedAt.map { now <= $0 + limits.probeTimeout } ?? false
             return !isConfirmed && hasAlternative(to: endpoint) ? .failsOver : .waits
         }
-        // Other calls can be moved when there is a better member.
+        // Calls that can be retried may wait, because the router moves them when there is a healthier member.
         return !call.plan.isRepeatable && hasSeveralLinks ? .requiresLeader : .waits
     }
 
@@ -75,7 +76,8 @@ extension CallRouter {
     ///
     /// It doubles with each slow attempt, so that overloaded members do not get every call again and again.
     private func timeLimit(for call: RoutedCall, at endpoint: EndpointID) -> Duration {
-        // Nothing moves a call away from a member of etcd, which hides its health before the login. The others may recover meanwhile.
+        // etcd does not report its health before the login, so no probe would move the call away. Limit the attempt,
+        // because the other members may recover meanwhile.
         let mayBeSick = members[endpoint.index].confirmedAt == nil && members.count(where: \.isReady) > 1
         guard call.plan.isRepeatable, !call.plan.isStream, mayBeSick || hasAlternative(to: endpoint) else {
             return .seconds(1 << 32)
@@ -150,7 +152,8 @@ extension CallRouter {
         send(ticket, now, &effects)
     }
 
-    /// Whether the only link may soon reach another member. After a few new connections its error is the result.
+    /// Whether a new connection of the only link may soon reach another member. After a few new connections, the
+    /// member's error becomes the result of the call.
     private func mayReachAnother(for call: RoutedCall, _ now: Instant) -> Bool {
         !hasSeveralLinks && max(reconnects.count, call.attempts - 1) < limits.reconnectsForCall
             && now + limits.probeTimeout < call.plan.deadline

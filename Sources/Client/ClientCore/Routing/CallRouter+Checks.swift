@@ -4,9 +4,10 @@ internal import Determinism
     internal import Mutations
 #endif
 
-/// Looks after calls that get no response: the others may have replaced their leader, or another connection may reach a better member.
+/// Checks calls that get no response: the other members may have elected a new leader, or another connection may reach
+/// a healthier member.
 ///
-/// A call that ends within ``RouterLimits/checkInterval`` causes nothing here.
+/// A call that ends within ``RouterLimits/checkInterval`` causes no check.
 extension CallRouter {
     mutating func check(by time: Instant) { nextCheckAt = min(nextCheckAt ?? time, time) }
 
@@ -23,9 +24,10 @@ extension CallRouter {
                 continue
             }
             isAnyLate = true
-            // Streams and waits are silent anyway, so only the term shows that their member has been replaced.
+            // Streams and waits are often idle, so only a new term reveals that their member is no longer the leader.
             if isOrdinary || link?.leads == true { needsTerm = true }
-            // An overloaded member is always late, and must not get more probes for that.
+            // Compare with the member's usual latency: an overloaded member is always late, and must not get more
+            // probes for that.
             if isOrdinary, age < limits.urgentFor, isRetry || age >= (link?.lastLatency ?? .zero) * 3 {
                 isUrgent = true
             }
@@ -45,7 +47,8 @@ extension CallRouter {
         check(by: now + interval)
     }
 
-    /// Asks the followers in turn. One that has yet to respond is left out, so that probes do not pile up.
+    /// Asks the followers for the term, one after the other. A follower with an unanswered probe is skipped, so that
+    /// probes do not pile up.
     private mutating func askForTerm(_ now: Instant, _ effects: inout [Effect]) {
         #if Mutations
             if hasMutation(.asksNoOtherMemberForTerm) { return }
@@ -59,7 +62,7 @@ extension CallRouter {
 
     // MARK: Former leaders
 
-    /// Whether the member led in a term that is over, and has not reported a later one.
+    /// Whether the member was the leader of a past term, and has not reported a later term.
     func isFormerLeader(_ link: MemberLink) -> Bool {
         link.leads && members.contains { $0.isReady && $0.cluster == link.cluster && $0.term > link.term }
     }
@@ -89,7 +92,7 @@ extension CallRouter {
         #if Mutations
             if hasMutation(.neverConnectsAgain) { return }
         #endif
-        // In an election all members are sick for a moment.
+        // During a Raft election all members are briefly unable to serve.
         let grace = hasSeveralLinks ? limits.probeTimeout : .zero
         let stuck = members.indices.filter { index in
             switch members[index].state {
@@ -108,21 +111,22 @@ extension CallRouter {
         effects.append(.connectAgain(EndpointID(index: index)))
     }
 
-    /// Whether a connection that ``Effect/connectAgain(_:)`` has opened shall replace the link's present one.
+    /// Whether a connection that ``Effect/connectAgain(_:)`` has opened should replace the link's current one.
     ///
     /// - Parameter member: the ID in the response to its first probe, if there was one.
     public func prefers(_ health: MemberHealth, of member: UInt64?, over endpoint: EndpointID) -> Bool {
         let link = members[endpoint.index]
         guard link.isReady else { return link.state != .unused }
-        // The same member is better only if the present connection is broken.
+        // A new connection to the same member is better only if the current connection is broken.
         return health < min(link.health, .unable)
             && (link.health == .silent || member == nil || member != link.identity)
     }
 
-    /// For how long the member may send nothing after a probe. The only link is suspected sooner: that costs just a connection.
+    /// How long a member may send nothing after a probe before it counts as unresponsive. With a single link the
+    /// timeout is shorter, because a false alarm costs only a new connection.
     ///
-    /// - Parameter uploadBytes: of the large requests before the probe. A new connection would send them again, so they get the time of
-    ///   a slow network.
+    /// - Parameter uploadBytes: the size of the large requests that were sent before the probe. A new connection would
+    ///   send them again, so the timeout allows for their upload on a slow network.
     public func silenceTimeout(of endpoint: EndpointID, behind uploadBytes: @autoclosure () -> Int = 0) -> Duration {
         guard failsOver, !hasSeveralLinks else { return limits.probeTimeout }
         return min(max(limits.connectionGrace, members[endpoint.index].roundTrip * 4), limits.probeTimeout)

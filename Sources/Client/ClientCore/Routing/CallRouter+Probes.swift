@@ -4,9 +4,9 @@ internal import Determinism
     internal import Mutations
 #endif
 
-/// Finds members that are connected but sick, and moves calls away from them.
+/// Finds members that are connected but unhealthy, and moves calls away from them.
 extension CallRouter {
-    /// When the member gets its next probe; nil if it gets none. The only link is probed just while a call is late.
+    /// When the member gets its next probe; nil if it gets none. A single link is probed only while a call is late.
     func probeDue(_ member: MemberLink) -> Instant? {
         guard hasSeveralLinks, member.isReady else { return nil }
         let isWanted = member.callCount > 0 || member.wasUsed || (member.rank > 0 && !calls.isEmpty)
@@ -50,12 +50,13 @@ extension CallRouter {
         sendWaiting(now, &effects)
     }
 
-    /// etcd rejects a probe without a login whatever its health is. So it stays unconfirmed, and calls let it decline.
+    /// Handles a probe response that proves only that the member runs. etcd rejects a probe without a login, whatever
+    /// its health. So the member stays unconfirmed, and calls allow it to decline them.
     mutating func heard(_ endpoint: EndpointID, askedAt: Instant, _ now: Instant, _ effects: inout [Effect]) {
         let member = members[endpoint.index]
         guard member.isReady else { return }
         (members[endpoint.index].heardAt, members[endpoint.index].isProbed) = (now, false)
-        // It may have recovered since it last declined.
+        // The member may have recovered since it last declined a call.
         if member.health == .silent || max(member.sickAt, member.worsenedAt) + limits.probeTimeout <= now {
             members[endpoint.index].health = .serving
         }
@@ -71,9 +72,10 @@ extension CallRouter {
         members[index].isFar = best.map { own > limits.farRoundTrip && own > $0 * limits.farFactor } ?? false
     }
 
-    /// Aborts the calls at members that are worse than one which has just responded.
+    /// Aborts the calls at members that are less healthy than one that has just responded to a probe.
     ///
-    /// Only a probe counts that was sent after they became worse. Otherwise each election would move all streams of all clients.
+    /// The probe counts only if it was sent after those members became unhealthy. Otherwise each Raft election would
+    /// move all streams of all clients.
     private mutating func moveCalls(to better: MemberLink, askedAt: Instant, _ now: Instant, _ effects: inout [Effect])
     {
         guard better.health < .unable else { return }
@@ -84,7 +86,7 @@ extension CallRouter {
         }
     }
 
-    /// A call that cannot be repeated stays where it is.
+    /// A call that cannot be retried stays where it is.
     mutating func abortCalls(at index: Int, _ effects: inout [Effect], where isDue: (RoutedCall) -> Bool) {
         let moved = calls.filter { _, call in
             call.isUnderWay && call.member?.index == index && !call.isAborted && call.plan.isRepeatable && isDue(call)
@@ -98,7 +100,8 @@ extension CallRouter {
     /// How long a call stays before it is moved. A large call can make its member look slow or silent, and must still finish somewhere.
     private func stay(of call: RoutedCall, at member: MemberLink) -> Duration {
         let growing = call.moves == 0 ? .zero : limits.probeInterval * (1 << min(call.moves - 1, 4))
-        // A slow leader serves until it has handed over, so it has been slow for seconds when it first says so.
+        // A slow leader serves until it has transferred its leadership, so it has already been slow for seconds when it
+        // first reports that.
         let hasHandedOver =
             member.health == .slow && member.ledAt.map { call.sentAt <= $0 + limits.idleProbeInterval } == true
         return member.health >= .unable || hasHandedOver ? growing : max(growing, limits.stayAtSlowMember)

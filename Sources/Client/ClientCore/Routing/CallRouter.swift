@@ -107,34 +107,35 @@ public struct CallRouter: Sendable {
 public struct RouterLimits: Hashable, Sendable {
     /// How long a repeatable call waits for one member before it is sent to another. Doubles with each slow attempt.
     public var attemptFor: Duration = .seconds(2)
-    /// The base delay before a call is retried. It doubles with each attempt, up to …
+    /// The base delay before a call is retried. It doubles with each attempt, up to ``pauseMax``.
     public var pause: Duration = .milliseconds(10)
     public var pauseMax: Duration = .milliseconds(500)
-    /// The base delay between attempts to connect to a member, which doubles likewise, up to …
+    /// The base delay between attempts to connect to a member. It also doubles, up to a maximum.
     public var rest: Duration = .milliseconds(50)
     public var restMax: Duration = .seconds(2)
     /// How often the router asks a member who the leader is while none is known.
     public var pollInterval: Duration = .milliseconds(200)
-    /// How often a member is probed while it has calls, and otherwise.
+    /// How often a member is probed while it has calls. Otherwise ``idleProbeInterval`` applies.
     public var probeInterval: Duration = .milliseconds(500)
     public var idleProbeInterval: Duration = .seconds(2)
-    /// A call is late after this time. The router then asks another member for the term, equally often.
+    /// A call is late after this time. The router then asks another member for the term, at this interval.
     public var checkInterval: Duration = .milliseconds(100)
-    /// The same for a call that is unusually late, until it has this age. Members replace a silent leader within that time.
+    /// The check interval for a call that is unusually late, until the call is ``urgentFor`` old. Members replace an
+    /// unresponsive leader within that time.
     public var urgentCheckInterval: Duration = .milliseconds(20)
     public var urgentFor: Duration = .milliseconds(500)
-    /// How long a member may take to respond to a probe. For as long its response is trusted.
+    /// How long a member may take to respond to a probe. Its response is trusted for the same time.
     public var probeTimeout: Duration = .seconds(1)
     /// How long a member is tried last after a failed call, although it responds to probes.
     public var doubtFor: Duration = .seconds(5)
-    /// A member is avoided if its round trip is above this, and this many times that of another.
+    /// A member is avoided if its round-trip time is above this, and also ``farFactor`` times that of another member.
     public var farRoundTrip: Duration = .milliseconds(50)
     public var farFactor = 5
     /// How long a call or a stream stays at a member that is only slow.
     public var stayAtSlowMember: Duration = .seconds(2)
-    /// How long a call waits for a connection in progress, instead of going to a sick member or connecting again.
+    /// How long a call waits for a connection in progress, instead of going to an unhealthy member or connecting again.
     public var connectionGrace: Duration = .milliseconds(250)
-    /// For how many new connections of the only link a call waits, if its member has a full disk or a CORRUPT alarm.
+    /// With a single link: how many new connections a call waits for, if its member has a full disk or a CORRUPT alarm.
     public var reconnectsForCall = 5
 
     public init() {}
@@ -152,7 +153,8 @@ extension CallRouter {
         case connected(EndpointID)
         /// A connection attempt failed, or a connection ended. The calls on it have each ended before.
         case disconnected(EndpointID, reason: String)
-        /// A name has a further address, or has none left for a link without a connection.
+        /// A name has resolved to a further address. `removed` reports that a link without a connection has no address
+        /// left.
         case added(EndpointID)
         case removed(EndpointID)
         /// The link has given up its connection for a better one, so its calls must move.
@@ -163,13 +165,13 @@ extension CallRouter {
         case reached(EndpointID, term: UInt64, cluster: UInt64)
         /// The result of a probe that was sent at this time.
         case probed(EndpointID, MemberHealth, askedAt: Instant)
-        /// A probe got a response that says only that the member runs, such as an error about the login.
+        /// A probe got a response that proves only that the member runs, such as a login error.
         case heard(EndpointID, askedAt: Instant)
         /// A response had this term.
         case received(term: UInt64)
     }
 
-    /// What an attempt asks of a member that is sick.
+    /// How an unhealthy member should treat an attempt.
     public enum Patience: Hashable, Sendable {
         case waits
         /// Fail at once without a leader.
@@ -181,7 +183,8 @@ extension CallRouter {
     /// An action that the router requests. Execute the actions in order.
     public enum Effect: Hashable, Sendable {
         case connect(EndpointID)
-        /// Open another connection beside the link's present one, probe it, and keep one: see ``CallRouter/prefers(_:of:over:)``.
+        /// Open another connection beside the link's current one, probe it, and keep one: see
+        /// ``CallRouter/prefers(_:of:over:)``.
         case connectAgain(EndpointID)
         /// Send the call. The caller must end the attempt after this time.
         case send(RoutedCallID, to: EndpointID, within: Duration, Patience)
@@ -222,7 +225,7 @@ extension CallRouter {
 
     mutating func connected(_ endpoint: EndpointID, _ now: Instant, _ effects: inout [Effect]) {
         let old = members[endpoint.index]
-        // Calls may still be open on the connection before.
+        // Calls may still be open on the previous connection.
         members[endpoint.index] = MemberLink(
             state: .ready, identity: old.identity, heardAt: now, callCount: old.callCount)
         ask(endpoint.index, now, &effects)
@@ -241,7 +244,8 @@ extension CallRouter {
         _ endpoint: EndpointID, _ member: UInt64, leader: UInt64, term: UInt64, cluster: UInt64, _ now: Instant
     ) {
         (members[endpoint.index].identity, members[endpoint.index].cluster) = (member, cluster)
-        // A member of etcd that is cut off raises its term without an election.
+        // Trust the term only with a leader: an etcd member that is cut off raises its term without winning an
+        // election.
         for (index, link) in members.enumerated()
         where leader != 0 && (link.identity == member || link.identity == leader) && link.cluster == cluster
             && link.term <= term

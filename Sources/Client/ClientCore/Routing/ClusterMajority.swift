@@ -1,15 +1,15 @@
 public import HoldfastAPI
 
-/// Keeps a client from an endpoint that belongs to another cluster than most of its endpoints.
+/// Keeps a client from using an endpoint that belongs to another cluster than most of its endpoints.
 ///
-/// That is typically a member that lost its disk and was started as a new cluster. It would acknowledge writes and grant locks.
-/// A second site has no vote before it takes over, so a client may have the endpoints of two sites.
+/// That is typically a member that lost its disk and was started as a new cluster. It would acknowledge writes and
+/// grant locks. A second site has no vote before it takes over, so a client may have the endpoints of two sites.
 public struct ClusterMajority: Sendable {
     public enum Verdict: Hashable, Sendable {
         case use
         /// The endpoints that have not responded yet could still decide against it.
         case wait
-        /// Most endpoints have named their cluster, and this one cannot be compared with them yet.
+        /// Most endpoints have reported their cluster, and this one cannot be compared with them yet.
         case askAgain
         /// Most endpoints belong to the cluster with this ID, and this one does not.
         case reject(majority: UInt64)
@@ -17,7 +17,8 @@ public struct ClusterMajority: Sendable {
 
     private enum State { case undecided, identified, disconnected, unused }
 
-    /// The cluster is the last one that the endpoint has named; nil for etcd, and for a cluster that serves no clients.
+    /// The cluster is the last one that the endpoint has reported; nil for etcd, and for a cluster that serves no
+    /// clients.
     private var endpoints: [(state: State, cluster: ClusterIdentity?)]
 
     /// Nil for a single endpoint.
@@ -59,7 +60,8 @@ public struct ClusterMajority: Sendable {
         isMajority(endpoints.filter { $0.cluster != nil && !cluster.differs(from: $0.cluster) })
     }
 
-    /// - Parameter hasCluster: whether the client belongs to a cluster already. Unrelated ones then reject its calls, and have no vote.
+    /// - Parameter hasCluster: whether the client already belongs to a cluster. Unrelated clusters then reject its
+    ///   calls, and have no vote.
     public func verdict(on endpoint: EndpointID, hasCluster: Bool = true) -> Verdict {
         let own = endpoints[endpoint.index]
         let others = endpoints.indices.filter { $0 != endpoint.index }.map { endpoints[$0] }
@@ -84,7 +86,8 @@ public struct ClusterMajority: Sendable {
         return undecided > 0 && mostVotes + undecided > count / 2 ? .wait : .use
     }
 
-    /// A cluster that is gone as a whole may have been restored with fewer members.
+    /// A majority needs at least one reachable endpoint: a cluster that is entirely gone may have been restored with
+    /// fewer members.
     private func isMajority(_ voters: [(state: State, cluster: ClusterIdentity?)]) -> Bool {
         voters.count > count / 2 && voters.contains { $0.state == .identified }
     }

@@ -1,6 +1,6 @@
 internal import Determinism
 
-/// How well a member can serve calls, as it says itself or as its silence shows. Better is lower.
+/// How well a member can serve calls, according to its own report or its lack of responses. Lower is better.
 public enum MemberHealth: Hashable, Comparable, Sendable {
     case serving
     /// It serves, but other members do so much faster.
@@ -31,16 +31,16 @@ struct MemberLink: Sendable {
     /// The member ID, once the member has reported it.
     var identity: UInt64?
     var cluster: UInt64 = 0
-    /// The latest term that the member is known to have reached, and whether it leads in that term.
+    /// The latest term that the member is known to have reached, and whether it is the leader of that term.
     var term: UInt64 = 0
     var leads = false
 
     var health = MemberHealth.serving
     /// When the member last became worse.
     var worsenedAt = Instant(nanoseconds: 0)
-    /// When a probe last found it sick.
+    /// When a probe last found the member unhealthy.
     var sickAt = Instant(nanoseconds: 0)
-    /// When it last said that it leads.
+    /// When the member last reported that it is the leader.
     var ledAt: Instant?
     /// When the last probe was sent.
     var askedAt = Instant(nanoseconds: 0)
@@ -67,7 +67,8 @@ struct MemberLink: Sendable {
     var lastLatency: Duration { lastCall.endedAt - lastCall.sentAt }
     var roundTrip: Duration { min(roundTrips.earlier, roundTrips.last) }
 
-    /// Lower is better. A member that calls itself slow is better than a distant one: it is probably slow only because its leader is distant too.
+    /// The order of preference; lower is better. A member that reports being slow ranks before a distant one, because
+    /// it is probably slow only because its leader is distant too.
     var rank: Int {
         switch health {
         case .serving: isFar ? 2 : 0

@@ -13,7 +13,7 @@ struct RoutedCall: Sendable {
     /// When the last attempt was sent, and how.
     var sentAt = Instant(nanoseconds: 0)
     var patience = CallRouter.Patience.waits
-    /// Whether the router has ended the present attempt, and how often it has done so.
+    /// Whether the router has ended the current attempt, and how often it has done so.
     var isAborted = false
     var moves = 0
     /// Until when the call waits for a connection or a probe, unless that arrives earlier.

@@ -2,14 +2,15 @@ package import EtcdAPI
 internal import HoldfastAPI
 internal import Protobuf
 
-/// The cursor of one reader: that of the latest response that it has taken.
+/// The cursor of one reader: that of the latest response that it has consumed.
 ///
-/// Members check it. For a server without cursors this value makes and checks one itself: the same cluster ID, and a revision that is not lower.
+/// Members check the cursor. For a server without cursors this type creates and checks one itself: it requires the same
+/// cluster ID, and a revision that is not lower.
 package struct ReadPosition: Hashable, Sendable {
     /// Empty before the first response.
     package private(set) var text: String
     package private(set) var revision: Int64
-    /// That of the last response; 0 if it is not known.
+    /// The cluster ID in the last response; 0 if it is not known.
     private var cluster: UInt64 = 0
 
     package init(_ text: String = "") {
@@ -39,7 +40,7 @@ package struct ReadPosition: Hashable, Sendable {
     }
 }
 
-/// The cluster to which a client belongs, as any cursor of it.
+/// The cluster to which a client belongs, identified by one of its cursors.
 package struct FollowedCluster: Sendable {
     /// The value of the client's metadata.
     package private(set) var field = Array(CursorFields.none.utf8)
@@ -99,6 +100,6 @@ package struct ResponseStart: Sendable {
         self = start
     }
 
-    /// For a server that sends none.
+    /// A substitute cursor, for a server that sends none.
     fileprivate var ownCursor: String { "0-\(String(header.clusterID, radix: 16))-\(header.revision)" }
 }

@@ -34,7 +34,7 @@ public struct WatchProgress: StreamProgress {
     private let withPrevious: Bool
     /// The next revision to receive; 0 before the watch starts at the current revision.
     public private(set) var next: Int64
-    /// A watch without a start revision delivers nothing up to this one, even if its member lags.
+    /// A watch without a start revision delivers no events up to this revision, even if its member lags.
     private var current: Int64
     /// The header of the last response.
     public private(set) var header: ResponseHeader?
@@ -53,7 +53,7 @@ public struct WatchProgress: StreamProgress {
         self.withPrevious = withPrevious
     }
 
-    /// Gives up the changes up to this revision, because they were compacted.
+    /// Skips the changes up to this revision, because they were compacted.
     public mutating func skip(through revision: Int64) { (next, current) = (revision + 1, min(current, revision)) }
 
     public mutating func begin() -> WatchRequest {
@@ -79,7 +79,7 @@ public struct WatchProgress: StreamProgress {
         header = response.header
         if response.canceled {
             guard response.compactRevision == 0 else {
-                // A member that lags may have lost only revisions that the watch does not want.
+                // On a member that lags, the compaction may cover only revisions that the watch would skip anyway.
                 let isUnwanted = response.compactRevision <= current
                 return isUnwanted ? .ended(reason: "", isPassing: true) : .compacted(response.compactRevision)
             }

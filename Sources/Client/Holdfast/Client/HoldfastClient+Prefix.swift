@@ -127,8 +127,8 @@ extension TxnRequest: KeyRequest {
     }
 }
 
-/// A response whose keys need the client's prefix removed. Responses to writes are not among them, because the library
-/// never asks for previous keys.
+/// A response whose keys need the client's prefix removed. The previous keys of a write need not be handled, because
+/// the library never asks for them.
 private protocol KeyResponse { mutating func remove(_ prefix: KeyPrefix) }
 
 extension RangeResponse: KeyResponse {

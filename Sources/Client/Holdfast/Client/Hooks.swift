@@ -20,7 +20,7 @@ public struct LogEntry: Hashable, Sendable {
     public enum Level: Hashable, Sendable { case info, warning }
 
     public var level: Level
-    /// The same text for all events of a kind.
+    /// The text is the same for all events of a kind.
     public var message: String
     public var fields: [String: String]
 }

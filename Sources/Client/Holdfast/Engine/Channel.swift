@@ -383,7 +383,7 @@ final class Channel: ConnectionHandler {
             if isUnsupported { takesBatches = false }
             return startEachAlone(batch)
         }
-        // The outcome of a batch says nothing about the other attempts of its calls.
+        // The outcome of a batch does not cover the other attempts of its calls.
         var trailers = Metadata()
         if let error, !isUnsupported { trailers.append(ErrorClass.field, error.errorClass.rawValue) }
         let isPlausible = status.code != .ok && !isUnsupported

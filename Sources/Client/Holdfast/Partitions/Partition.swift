@@ -45,7 +45,7 @@ public struct Partition: Hashable, Sendable {
     /// - Parameters:
     ///   - load: a rate, such as requests per second, with three decimal places. All workers must use the same unit.
     ///   - keys: the loads of its keys, or of the hottest ones. They determine where the partition is split. A
-    ///     partition that is a range of keys cannot be split without them.
+    ///     partition that is a range of keys needs them to find that point.
     public func report(load: Double, keys: [Key: Double] = [:]) {
         reports.set(number, epoch: token.number, load: load, keys: keys, isHashed: settings.boundaries.isEmpty)
     }

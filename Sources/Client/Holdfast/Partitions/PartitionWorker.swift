@@ -29,7 +29,7 @@ struct PartitionWorker {
         let recall: AsyncStream<Never>.Continuation
         let holding = Holding()
         var hasEnded = false
-        /// The cluster may withdraw a recall, but work that was cancelled does not go on.
+        /// Whether the partition was recalled. The cluster may withdraw a recall, but cancelled work does not continue.
         var wasRecalled = false
     }
 

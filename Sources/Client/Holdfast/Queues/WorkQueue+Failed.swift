@@ -52,7 +52,8 @@ extension WorkQueue {
                 if !retrying {
                     _ = try await remove(place, puttingBack: nil)
                 } else {
-                    // An item that keeps changing has failed anew each time, and can wait for the next run.
+                    // Limit the tries: an item that keeps changing has failed again each time, and can wait for the
+                    // next run.
                     for _ in 0..<8 {
                         guard let item = try await failedItem(at: place), try await !retry(item) else { break }
                     }

@@ -183,7 +183,8 @@ extension WorkQueue {
         }
     }
 
-    /// Once `take` has begun it goes on after a cancellation, so that the worker knows whether it has used an attempt.
+    /// Once `take` has begun it continues after a cancellation, so that the worker knows whether it has used an
+    /// attempt.
     func taking(_ take: () async throws(HoldfastError) -> QueueItem?) async throws -> QueueItem? {
         while true {
             do throws(HoldfastError) {
