@@ -14,7 +14,7 @@ public final class ServiceTable {
         QuotasService.self, QueuesService.self, BatchService.self,
     ]
 
-    /// The methods for the gRPC server. Sessions refer to a method by its place in ``AnyMethod/all``.
+    /// The methods for the gRPC server. Sessions refer to a method by its index in ``AnyMethod/all``.
     public static var grpcMethods: MethodTable {
         MethodTable(
             AnyMethod.all.map {
@@ -26,7 +26,8 @@ public final class ServiceTable {
         .batchesSend, .kvRangeStream, .snapshot, .healthCheck, .healthWatch, .reflection, .reflectionAlpha,
     ]
 
-    /// The columns of a method's row that admission reads for each call. Reading these counts no references.
+    /// The properties of a method that admission reads for each call. They are plain values, so reading them needs no
+    /// reference counting.
     struct Rules {
         let access: AnyMethod.Access
         let effect: MethodEffect

@@ -1,11 +1,12 @@
 internal import Coordination
 internal import Replica
 
-/// Calls that no service has seen yet, because they wait until the member has applied more. They keep what their clients send meanwhile.
+/// Calls that no service has seen yet, because they wait until the member has applied more entries. Requests that their
+/// clients send meanwhile are buffered here.
 struct DeferredCalls {
     struct Entry {
         let call: Call
-        /// The place of the method in ``AnyMethod/all``.
+        /// The index of the method in ``AnyMethod/all``.
         let method: Int
         /// Nil while authentication is off.
         let user: UserName?
@@ -20,12 +21,12 @@ struct DeferredCalls {
 
         fileprivate var bytes: Int { messages.reduce(Self.ownBytes) { $0 + Self.ownBytes + $1.count } }
 
-        /// A call and each message count this much in addition to their bytes.
+        /// The overhead that is counted for a call and for each message, in addition to their bytes.
         fileprivate static let ownBytes = 256
     }
 
     private var entries: [RequestID: Entry] = [:]
-    /// In bytes.
+    /// The buffered bytes of each user.
     private(set) var share: FairShare
 
     init(bytesMax: Int) { share = FairShare(limit: bytesMax) }

@@ -9,12 +9,14 @@ internal import HoldfastAPI
 internal import Raft
 internal import Replica
 
-/// What keeps a member from serving every method. The dispatch of calls, the probes, the status, the page and the backups all ask this.
+/// The conditions that keep a member from serving some methods. Call dispatch, probes, the status, the web page and
+/// backups all use it.
 public struct MemberCondition {
     /// Empty for a healthy voter.
     public private(set) var unmet: MemberRequirements = [.joined, .localData, .permissions, .floor]
 
-    /// Whether the member began with the cluster. Its state is then never empty by mistake, only behind.
+    /// Whether the member is one of the cluster's initial members. Its state can then be behind, but is never empty by
+    /// mistake.
     private let isInitialMember: Bool
     /// Whether the log is known to contain everything that was committed before this member first started.
     private var isConfirmed: Bool
@@ -25,14 +27,14 @@ public struct MemberCondition {
     /// Whether the configuration in force has this member as a learner.
     public internal(set) var isLearner = false
 
-    /// - Parameter entries: those that the member has read after its snapshot.
+    /// - Parameter entries: the log entries that the member has read after its snapshot.
     init(_ node: ReplicaNode, entries: [Entry], isInitialMember: Bool) {
         awaitedRestriction = entries.last {
             $0.kind == .command && Command.mayRestrictAccess($0.payload.dropFirst(ProposalHeader.byteCount))
         }.map { ($0.index, $0.term) }
         (self.isInitialMember, replayEnd) = (isInitialMember, node.raft.commitIndex)
-        // A member that restarts or was restored may find no quorum, and must still give its data.
-        // An added one has caught up if its log has an entry that it has proposed itself.
+        // A member that restarts or was restored may find no quorum, and must still serve its local data. A member that
+        // was added has caught up if its log has an entry that it has proposed itself.
         isConfirmed =
             node.raft.commitIndex > .zero && node.raft.committedConfiguration.contains(node.id)
             && (isInitialMember
@@ -90,7 +92,7 @@ public struct MemberCondition {
 }
 
 extension RequestError {
-    /// The error for a call whose method needs these; nil if the call can wait for them.
+    /// The error for a call whose method has these unmet requirements; nil if the call can wait for them.
     init?(unmet: MemberRequirements) {
         if unmet.contains(.voter) {
             self.init(.notSupportedForLearner)
@@ -99,7 +101,7 @@ extension RequestError {
         } else if unmet.contains(.permissions) {
             self = .memberIsStarting
         } else if !unmet.isDisjoint(with: [.joined, .localData, .floor]) {
-            // What the state says about migrations and alarms may be long outdated.
+            // Wait, because the migrations and alarms in this member's state may be long outdated.
             return nil
         } else if unmet.contains(.noMigration) {
             self = .closedForMigration

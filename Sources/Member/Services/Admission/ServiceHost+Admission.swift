@@ -22,7 +22,7 @@ extension ServiceHost {
     enum Entrance {
         case deferred
         case admitted
-        /// Its responses get cursors.
+        /// The call is admitted, and its responses get cursors.
         case withCursors
     }
 
@@ -58,7 +58,7 @@ extension ServiceHost {
             do throws(RequestError) {
                 try checkAccess(method.access, call)
             } catch {
-                // Each renewal is checked by itself.
+                // A keepalive stream may open without a valid login, because each renewal is checked separately.
                 guard index == Self.keepAliveIndex, services.lease.renewers.knows(call.token) else { throw error }
             }
         }
@@ -73,7 +73,8 @@ extension ServiceHost {
 
     private static let keepAliveIndex = AnyMethod.all.firstIndex { $0.name == "LeaseKeepAlive" }
 
-    /// Keeps the conditions that the call's log entry will not carry, or rejects the call. Returns false if it was deferred.
+    /// Checks the conditions that the call's log entry will not carry, and rejects the call if they fail. Returns false
+    /// if the call was deferred.
     private func admitConditions(_ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call, hasRead: Bool)
         throws(RequestError) -> Bool
     {
@@ -103,7 +104,7 @@ extension ServiceHost {
         throw RequestError(.invalidArgument, "holdfast: this method does not support holdfast-request-id; \(advice)")
     }
 
-    /// For an admitted call that has waited: the state may have changed since.
+    /// Checks an admitted call again after it has waited, because the state may have changed since.
     @inline(__always)
     func checkAgain(_ call: Call) throws(RequestError) {
         guard isAuthEnabled || !condition.unmet.isEmpty, let index = call.methodIndex else { return }
@@ -115,7 +116,8 @@ extension ServiceHost {
 
     // MARK: Deferred calls
 
-    /// The user whose share of the waiting calls this one takes. Callers without a known login have one share together.
+    /// The user against whose share of waiting calls this call counts. Callers without a known login have one share
+    /// together.
     func sharer(of call: Call) -> UserName? { isAuthEnabled ? (try? principal(of: call))?.user ?? UserName("") : nil }
 
     /// Keeps the call until ``proceed(_:hasRead:)`` or ``failDeferred(_:_:)``.
@@ -131,7 +133,7 @@ extension ServiceHost {
         if isLeftBehind { throw .memberIsLeftBehind }
         try keep(index, message, call)
         var deadline = deadline(of: call)
-        // Clients repeat a login anywhere, and would otherwise report a member that does not respond.
+        // Fail early: clients retry a login at any member, and would otherwise report that this one does not respond.
         if condition.isJoining, services.rules[index].effect == .login {
             deadline = min(deadline, loop.now + .seconds(1))
         }
@@ -182,7 +184,7 @@ extension ServiceHost {
         for service in services.all { service.endStreams(.memberIsLeftBehind) }
     }
 
-    /// For the simulation: the calls that last until their clients end them.
+    /// For the simulation: the number of calls that last until their clients end them.
     package var openStreamCount: Int {
         services.watch.writer.ordered.count + services.lease.keepAlives.ordered.count
             + services.topics.subscriptions.ordered.count + services.etcdLocks.observers.count

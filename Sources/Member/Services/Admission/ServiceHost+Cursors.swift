@@ -40,7 +40,7 @@ extension ServiceHost {
             #if Mutations
                 if hasMutation(.clientFollowsAnyCluster) { return rejection(of: CallCursors(reader: cursors.reader)) }
             #endif
-            // It may become the successor.
+            // A migration target may later become the successor of the cursor's history.
             if isMigrating { return .closedForMigration }
             return RequestError(
                 .failedPrecondition,

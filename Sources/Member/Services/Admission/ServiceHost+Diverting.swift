@@ -6,13 +6,15 @@ internal import Raft
 internal import Reactor
 internal import Replica
 
-/// Sends etcd's Go client to the other members. It expects that a member whose disk fails has ended, and that an alarm stops all of them.
+/// Redirects etcd's Go client to the other members. That client assumes etcd's behaviour: a member whose disk fails
+/// exits, and an alarm stops all members.
 extension ServiceHost {
-    /// etcd's Go client repeats a write only after `UNAVAILABLE` with this text (`isSafeRetryMutableRPC`), and takes its endpoints in turn.
-    /// For its version 3.4 a login is a write too.
+    /// etcd's Go client retries a write only after `UNAVAILABLE` with this text (`isSafeRetryMutableRPC`), and then
+    /// uses its next endpoint. In version 3.4 a login counts as a write too.
     private static let retryText = "there is no connection available"
 
-    /// etcd serves nothing before it has had a leader, so its client waits through the start of a cluster. "no leader" would end its watches.
+    /// Makes the client retry until there is a first leader. etcd serves nothing before that, so its client waits
+    /// through the start of a cluster. The error "no leader" would end its watches.
     @inline(never)
     func divertBeforeFirstLeader(_ call: Call) throws(RequestError) {
         guard !hasHadLeader, node.raft.leader == nil, call.requiresLeader, call.isOfEtcdGoClient else { return }
@@ -45,7 +47,8 @@ extension ServiceHost {
     }
 }
 
-/// Notices a write that keeps coming back. Its client has no other endpoint, and gets the error that names the cause.
+/// Detects a redirected write that keeps returning. Its client has no other endpoint, and then gets the error that
+/// names the cause.
 struct DivertedWrites {
     private static let returnsMax = 10
     /// The client pauses for 25 ms between its attempts.

@@ -7,11 +7,12 @@ public import Replica
     internal import Mutations
 #endif
 
-/// A sick member declines the calls of clients that have other endpoints, instead of letting them wait.
+/// An unhealthy member declines the calls of clients that have other endpoints, instead of letting them wait.
 extension ServiceHost {
     private static let failoverField = Array(Failover.field.utf8)
 
-    /// This comes before the login, which a member without a leader cannot check. It tells no more than `/health` does.
+    /// This check comes before the login, which a member without a leader cannot verify. It reveals no more than
+    /// `/health` does.
     @inline(__always)
     func checkFailover(_ call: Call) throws(RequestError) {
         guard flags.isImpaired else { return }
@@ -23,7 +24,8 @@ extension ServiceHost {
         throw declination
     }
 
-    /// A mirror and the target of a migration have other users than the cluster that serves. A client may have the endpoints of both.
+    /// Converts a login error into a failover during a migration. A mirror or migration target has other users than the
+    /// cluster in service, and a client may have the endpoints of both.
     func loginError(_ error: EtcdError, _ call: Call) -> RequestError {
         guard isMigrating, call.hasConditions, call.number(of: Self.failoverField) == 1 else {
             return RequestError(error)
@@ -47,7 +49,7 @@ extension ServiceHost {
 }
 
 extension MemberRequirements {
-    /// What another member may have while this one lacks it.
+    /// The requirements that another member may meet while this one does not.
     static let ownData: MemberRequirements = [.joined, .localData, .permissions, .intactData]
 }
 

@@ -5,7 +5,7 @@ public import Replica
 
 /// Explains why a member below the lowest feature level serves no clients.
 extension ServiceHost {
-    /// Names the members that keep the cluster below the floor, and the way out; nil if there are none.
+    /// Names the members that keep the cluster below the lowest feature level, and the remedy; nil if there are none.
     @_optimize(none)
     public var floorProblem: String? {
         guard node.isBelowFloor, !condition.isJoining else { return nil }
@@ -18,7 +18,8 @@ extension ServiceHost {
             """
     }
 
-    /// The error for a request that the replica has rejected. Below the floor it names the cause of a wait that was in vain.
+    /// The error for a request that the replica has rejected. Below the lowest feature level it names that as the cause
+    /// of a timeout.
     @_optimize(none)
     public func requestError(for reason: RequestFailureReason) -> RequestError {
         switch reason {

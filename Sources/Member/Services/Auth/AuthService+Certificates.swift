@@ -24,7 +24,7 @@ extension AuthService {
         ]
     }
 
-    /// Nil if it names no user.
+    /// The user that a certificate names; nil if it names none.
     @inline(never)
     func principal(of certificate: UserCertificate) throws(RequestError) -> Principal? {
         guard !certificate.user.isEmpty else { return nil }
@@ -40,14 +40,15 @@ extension AuthService {
 }
 
 extension ServiceHost {
-    /// A revoked certificate gets nothing: also with a token, and while authentication is off.
+    /// A revoked certificate is always rejected, even with an auth token and while authentication is off.
     public func revocationError(of certificate: UserCertificate) -> RequestError? {
         flags.revokedCount > 0 && node.state.auth.isRevoked(certificate.key) ? RequestError(.certificateRevoked) : nil
     }
 
     public var revokedCount: Int { flags.revokedCount }
 
-    /// Call this for each new connection. It logs a user's new certificate, so that every member knows when that expires.
+    /// Call this for each new connection. It records a user's new certificate in the Raft log, so that every member
+    /// knows when it expires.
     public func note(_ certificate: UserCertificate) {
         let auth = node.state.auth
         guard flags.recordsAccess, settings.authenticatesByCertificate, auth.isNewest(certificate),

@@ -32,7 +32,7 @@ extension AuthService {
         readAndQueue(PasswordTask(.login(UserName(request.name), attempts: 0), password: request.password), call)
     }
 
-    /// Reads the present users first: a user that was just added must be known.
+    /// Makes a linearizable read first, so that a user that was just added is known.
     func readAndQueue(_ task: PasswordTask, _ call: Call) {
         member.read(call) { [unowned self] () throws(RequestError) in try queue(task, call) }
     }
@@ -137,7 +137,7 @@ extension AuthService {
         }
     }
 
-    /// A lock may have been lost while the password waited for its hash.
+    /// Checks the fencing tokens again before the write: a lock may have been lost while the password was hashed.
     func write(_ command: AuthCommand, _ call: Call) throws(RequestError) {
         try member.whileFencesHold(call) { [unowned member] () throws(RequestError) in
             try member.write(.auth(command), call)

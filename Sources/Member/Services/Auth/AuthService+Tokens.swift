@@ -8,7 +8,7 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 
-/// Tokens: who sent a call, and calls whose tokens this member does not know yet.
+/// Auth tokens: who sent a call, and calls whose tokens this member does not know yet.
 extension AuthService {
     /// The user of the call's token, or else of the client's certificate; nil if the call has neither. An invalid token is rejected.
     func principal(of call: Call) throws(RequestError) -> Principal? {
@@ -49,7 +49,8 @@ extension AuthService {
         switch claim {
         case .signed(let token):
             guard token.expiry > Clocks.realtime() / 1_000_000_000 else { return nil }
-            // A call with a token from ahead has waited for a read, so this one is from another history.
+            // A call with a token of a future revision has waited for a read. So if the revision is still ahead, the
+            // token is from another history.
             guard AuthRevision(token.revision) <= member.node.state.auth.revision else { return nil }
             guard member.node.state.auth.revision.number - token.revision < Self.historyDistance else { return nil }
             let auth = member.node.state.auth
@@ -70,13 +71,15 @@ extension AuthService {
         }
     }
 
-    /// A restore or takeover raises the revision of users to the time of day in microseconds. So a token that is this far behind is of an earlier history.
+    /// A restore or takeover raises the auth revision to the time of day in microseconds. So a token that is this far
+    /// behind is of an earlier history.
     private static let historyDistance: UInt64 = 1_000_000
 
-    /// Further extensions are not logged. Such a token expires a little earlier, or its next use extends it.
+    /// The maximum number of token extensions in progress. A token that is not extended expires a little earlier, or
+    /// its next use extends it.
     private static let extensionsMax = 1_024
 
-    /// Logs the use of a token, so that all members extend its validity. No call waits for that.
+    /// Records the use of a token in the Raft log, so that all members extend its validity. No call waits for that.
     private func extend(_ token: CallToken) {
         guard extending.count < Self.extensionsMax, extending.insert(token.digest).inserted else { return }
         member.submit(.write(command: Command.auth(.extendToken(token.digest)).encode())) { [unowned self] _ in
@@ -109,7 +112,8 @@ extension AuthService {
 }
 
 extension AuthUser.Credential {
-    /// Changes with each new password, and tells nothing about it: the salt is secret. Its 48 bits fit the numbers of every JSON parser.
+    /// A tag that changes with each new password, and reveals nothing about it, because the salt is secret. Its 48 bits
+    /// fit the numbers of every JSON parser.
     var tag: UInt64 {
         guard case .password(let hash) = self else { return 0 }
         return SHA256.of(hash).bytes.prefix(6).reduce(0) { $0 << 8 | UInt64($1) }

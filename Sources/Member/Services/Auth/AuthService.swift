@@ -15,13 +15,13 @@ final class AuthService: Service {
     let tokens: TokenIssuer
     /// Tokens whose validity is being extended through the log.
     var extending: Set<SHA256Digest> = []
-    /// Users whose new certificates are being logged.
+    /// Users whose new certificates are being recorded in the Raft log.
     var noting: Set<UserName> = []
 
     var passwords = PasswordQueue()
     /// The calls of the queued passwords.
     var passwordCalls: [RequestID: Call] = [:]
-    /// Checks the passwords. Started for the first one.
+    /// The thread that checks passwords. It is started for the first one.
     var passwordThread: WorkerThread?
     var failures = LoginFailures()
     var checkedTokens = CheckedTokens()
@@ -103,13 +103,13 @@ final class AuthService: Service {
         readAndQueue(PasswordTask(.addUser(name), password: request.password), call)
     }
 
-    /// Nil if the password counts.
+    /// Decodes a password hash that the client has sent. Nil if it has sent a plain password, or no hash.
     private static func hash(_ text: String, insteadOf password: String) throws(RequestError) -> [UInt8]? {
         guard password.isEmpty, !text.isEmpty else { return nil }
         guard let hash = Base64.standard.decode(Array(text.utf8)), let cost = BcryptHash(text: hash)?.cost else {
             throw RequestError(.invalidArgument, "holdfast: hashedPassword is not a bcrypt hash in base64")
         }
-        // All logins share one thread.
+        // Limit the cost, because all logins share one thread.
         guard cost.exponent <= SettingsLimits.bcryptCost.upperBound else {
             throw RequestError(
                 .invalidArgument,

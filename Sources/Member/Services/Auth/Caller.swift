@@ -7,10 +7,11 @@ internal import GRPC
 internal import MVCC
 internal import Replica
 
-/// The login with which an open call was admitted. The call may outlive its token, but not its password, its certificate or its user.
+/// The login with which an open call was admitted. The call may outlive its auth token, but not its password, its
+/// certificate or its user.
 struct Caller {
     let principal: Principal
-    /// Shows a new password also while the cluster keeps no record of access.
+    /// Detects a password change even while the cluster lacks the feature `accessRecord`.
     let credential: AuthUser.Credential?
 
     var user: UserName { principal.user }
@@ -25,7 +26,8 @@ extension ServiceHost {
 }
 
 extension AuthStore {
-    /// The error if the login of an open call has ended, and its name still has a user. After this code, clients log in again.
+    /// The error if the login of an open call is no longer valid, although a user with that name exists. Its code makes
+    /// clients log in again.
     func loginError(of caller: Caller?) -> RequestError? {
         guard isEnabled, let caller, let user = self[caller.user] else { return nil }
         let hasNewPassword = caller.principal.certificateKey == 0 && user.credential != caller.credential

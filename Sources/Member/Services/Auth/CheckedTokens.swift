@@ -4,16 +4,18 @@ internal import Credentials
 internal import Determinism
 internal import LinuxSystem
 
-/// The tokens that this member has lately found valid, so that a call costs no SHA-256 and no check of a signature.
+/// A cache of the auth tokens that this member has recently verified, so that a call needs no SHA-256 and no signature
+/// check.
 ///
-/// It keeps what a text *says*, which never changes. Whether that is still valid is decided again after each entry and in each turn.
+/// It stores the claims of a token, which never change. Whether they are still valid is decided again after each entry
+/// and in each turn.
 struct CheckedTokens {
     enum Claim {
         case simple(CallToken)
         case signed(JSONWebToken)
     }
 
-    /// Nothing that decides about a token changes while this stays the same.
+    /// The state that decides whether a token is valid. While it is unchanged, so are the results.
     struct Moment: Equatable {
         var now: Instant
         var appliedIndex: UInt64
@@ -30,13 +32,14 @@ struct CheckedTokens {
         }
     }
 
-    /// With more tokens in use, all are forgotten and checked again.
+    /// When the cache exceeds this size it is emptied, and all tokens are verified again.
     private static let bytesMax = 4 << 20
     private static let overheadBytes = 384
 
     private var tokens = IntegerMap<Token>(seed: SystemRandom.seed())
     private var bytes = 0
-    /// The calls of a connection or a batch follow each other.
+    /// The token that was used last. The calls of a connection or a batch are consecutive, and usually have the same
+    /// one.
     private var last: Token?
 
     mutating func find(_ text: [UInt8]) -> Token? {

@@ -43,7 +43,8 @@ struct PasswordQueue {
         return nil
     }
 
-    /// Starts the next job; nil if one is in progress, or none waits. The oldest one of another connection than the last job's has precedence.
+    /// Starts the next job; nil if one is in progress, or none waits. It prefers the oldest job of another connection
+    /// than the last job's.
     mutating func begin() -> Job? {
         guard current == nil, !waiting.isEmpty else { return nil }
         let place = waiting.firstIndex { $0.session != lastSession } ?? 0

@@ -4,7 +4,8 @@ internal import Credentials
 /// A password that must be checked or hashed. That is done on a separate thread.
 struct PasswordTask: Sendable {
     enum Goal: Sendable {
-        /// A token for the user. `attempts` is how often the check was repeated because users had changed meanwhile.
+        /// An auth token for the user. `attempts` is how often the check was retried because users had changed
+        /// meanwhile.
         case login(UserName, attempts: Int)
         case addUser(UserName)
         case changePassword(UserName)
@@ -14,7 +15,8 @@ struct PasswordTask: Sendable {
     var password: Secret
 
     init(_ goal: Goal, password: String) {
-        // One more byte shows that it is too long to be set. It can still log in: etcd 3.4 and earlier releases have set such passwords.
+        // Keep one byte beyond the limit, to detect a password that is too long to be set. Such a password can still
+        // log in, because etcd 3.4 and earlier releases have accepted them.
         self.init(goal, password: Secret(Array(password.utf8.prefix(BcryptHash.passwordBytesMax + 1))))
     }
 
@@ -23,7 +25,7 @@ struct PasswordTask: Sendable {
         self.password = password
     }
 
-    /// How often the check for a login may be repeated.
+    /// How often the check for a login may be retried.
     static let attemptsMax = 8
 }
 

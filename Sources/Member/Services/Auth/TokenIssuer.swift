@@ -3,13 +3,13 @@ internal import LinuxSystem
 internal import ServerConfiguration
 internal import TLS
 
-/// Creates and verifies the tokens of a member.
+/// Creates and verifies the auth tokens of a member.
 enum TokenIssuer {
     /// Random letters, whose digest is written to the log.
     case simple(lifetime: Duration)
-    /// JSON Web Tokens, which no member needs to store.
+    /// JSON Web Tokens with HS256, which no member needs to store.
     case sealed(Secret, seconds: UInt64)
-    /// The same with another algorithm than HS256.
+    /// JSON Web Tokens with another algorithm than HS256.
     case signed(SignatureKey, JSONWebToken.Algorithm, seconds: UInt64)
 
     init(_ settings: TokenSettings) throws(StartError) {

@@ -13,7 +13,8 @@ internal import MVCC
 internal import Protobuf
 internal import Reactor
 
-/// The calls of one batch. To their services it is a connection; to the real connection it is one stream of responses.
+/// The calls of one batch. Their services see it as a connection, and the real connection sees it as one stream of
+/// responses.
 ///
 /// While the client has not read that stream, its reads and large responses wait as those of a connection do.
 final class BatchConnection: CallConnection {
@@ -34,14 +35,15 @@ final class BatchConnection: CallConnection {
         /// Adds the tokens in the metadata of the batch.
         mutating func add(shared: [[UInt8]]) { fences = shared + fences.filter { !shared.contains($0) } }
 
-        /// What the call takes while its batch is open, beside its request. It counts for the memory of the client's connection.
+        /// The memory of the call while its batch is open, in addition to its request. It counts for the client's
+        /// connection.
         var memoryBytes: Int {
             let text = if case .valid(.named(let text, _), _) = requestID { text.count } else { 0 }
             return fences.reduce(512 + text) { $0 + 72 + $1.count }
         }
     }
 
-    /// So many bytes of results are sent at once, so that the connection knows how much its client has not read.
+    /// Results are sent as soon as they reach this size, so that the connection knows how much its client has not read.
     private static let resultBytesMax = 16 << 10
 
     private let stream: Call
@@ -53,7 +55,7 @@ final class BatchConnection: CallConnection {
     private let token: [UInt8]?
     private let deadline: Instant?
     private let requiresLeader: Bool
-    /// Those of the batch. The cursor of its client is left out unless it is outdated.
+    /// The cursors in the metadata of the batch. The client's cursor is left out unless it is outdated.
     private var sharedCursors: CallCursors
     /// A ``HoldfastAPI/BatchResponse`` that was not sent yet.
     private var results: [UInt8] = []

@@ -7,16 +7,17 @@ internal import Replica
 
 /// holdfast.v1.Batches: passes each call of a batch to its service, as a call of a ``BatchConnection``.
 final class BatchService: Service {
-    /// The place in ``AnyMethod/all`` of each method of a batch.
+    /// The index in ``AnyMethod/all`` of each method of a batch.
     private static let methodIndexes = BatchCall.Method.all.compactMap(AnyMethod.all.firstIndex)
-    /// The numbers of HTTP/2's streams are lower, so these differ from all others of a connection.
+    /// HTTP/2 stream IDs are lower, so these numbers differ from those of all other calls of a connection.
     private static let firstCallNumber: UInt32 = 1 << 31
 
     unowned let member: ServiceHost
     private var open: [RequestID: BatchConnection] = [:]
     /// The batches that have results to send at the end of this turn.
     private var due: [BatchConnection] = []
-    /// Their calls end over several turns, so that a client that leaves many does not delay others.
+    /// Cancelled batches. Their calls end over several turns, so that a client that abandons many does not delay
+    /// others.
     private var cancelledBatches: ArraySlice<BatchConnection> = []
     private var nextCallNumber = firstCallNumber
 
@@ -31,7 +32,7 @@ final class BatchService: Service {
         guard !calls.isEmpty else { return call.finish() }
         if nextCallNumber >= .max - UInt32(calls.count) { nextCallNumber = Self.firstCallNumber }
         var parts = calls.map { BatchConnection.Part(method: Self.methodIndexes[Int($0.method.rawValue) - 1], $0) }
-        // This also bounds the tokens, of which each call gets a copy.
+        // Parsing the fencing tokens also limits their number, which matters because each call gets a copy.
         if try !member.fences(of: call).isEmpty {
             let shared = call.fences
             for place in parts.indices { parts[place].add(shared: shared) }

@@ -47,7 +47,7 @@ public struct Call: Hashable {
     /// The client's metadata requests an error while there is no leader.
     var requiresLeader: Bool { connection.requiresLeader(id) }
 
-    /// The client's authentication token.
+    /// The client's auth token.
     var token: [UInt8]? { connection.token(of: id) }
 
     /// False if the call has no request ID, no fencing token and no minimum revision.
@@ -78,7 +78,7 @@ public struct Call: Hashable {
     /// Whether the client is etcd's library for Go, as in etcdctl and Kubernetes.
     var isOfEtcdGoClient: Bool { connection.isOfEtcdGoClient }
 
-    /// Nil for calls of the JSON API too.
+    /// The client's verified certificate; nil if it has none, and for calls of the JSON API.
     var certificate: UserCertificate? { connection.certificate }
 
     // MARK: One response
@@ -86,9 +86,10 @@ public struct Call: Hashable {
     /// Sends the only response, and ends the call.
     func respond(_ message: [UInt8]) { respond(message, again: .none) }
 
-    /// The same. If the response is the stored result of an earlier attempt, a trailer says so.
+    /// Sends the only response, and ends the call. If the response is the stored result of an earlier attempt, a
+    /// trailer says so.
     ///
-    /// - Parameter fence: the token of a grant whose message, being etcd's, has no field for it.
+    /// - Parameter fence: the fencing token of a grant whose response is an etcd message, and so has no field for it.
     func respond(_ message: [UInt8], again replay: Outcome.Replay, fence: String? = nil) {
         guard cursorSource != nil else { return connection.respond(id, message, again: replay, fence: fence) }
         connection.respond(id, addingCursor(to: message), again: replay, fence: fence)
@@ -119,7 +120,7 @@ public struct Call: Hashable {
 
     /// Ends the call with an error. With a request ID its outcome is unknown, because another attempt may be applied.
     ///
-    /// That holds for `INVALID_ARGUMENT` too: tokens expire, and members have different limits.
+    /// That is true for `INVALID_ARGUMENT` too: auth tokens expire, and members have different limits.
     func fail(_ error: RequestError) {
         var error = error
         if case .valid = requestIDField {
@@ -136,15 +137,15 @@ public struct Call: Hashable {
     /// Ends the call with an error that the log has stored for its request ID, if it has one.
     func failAllAttempts(_ error: RequestError) { connection.reject(id, error) }
 
-    /// The client must read more of its earlier responses before it gets this one.
+    /// Whether the client must read more of its earlier responses before it gets this one.
     var hasUnreadResponses: Bool { connection.hasUnreadResponses }
 
-    /// Runs `read` once the client has read enough of them.
+    /// Runs `read` once the client has read enough of its earlier responses.
     func whenResponsesAreRead(_ read: @escaping () throws(RequestError) -> Void) {
         connection.postpone(id, read)
     }
 
-    /// The same for a response that may be large: it also waits until the member has memory.
+    /// Like ``whenResponsesAreRead(_:)``, for a response that may be large: it also waits until the member has memory.
     func whenThereIsRoom(_ read: @escaping () throws(RequestError) -> Void) { connection.postponeList(id, read) }
 
     /// Whether the client has read so much that the connection can take a large response.
@@ -179,7 +180,8 @@ public struct Call: Hashable {
     /// Resumes a ``ResponseStream`` that waited for data.
     func wake() { connection.wake(id) }
 
-    /// The same for the stream itself, which its connection owns.
+    /// A function that calls ``wake()``, for use by the stream itself. It holds the connection weakly, because the
+    /// connection owns the stream.
     var waker: () -> Void { { [weak connection, id] in connection?.wake(id) } }
 
     /// Ends a call with a ``ResponseStream`` early.
@@ -208,6 +210,6 @@ public struct Call: Hashable {
 
     var account: MemoryAccount { connection.account }
 
-    /// The reservation that returns when the call ends. The first one who asks for it decides its use.
+    /// The memory reservation that is released when the call ends. The first caller decides its use.
     func reservation(for use: MemoryUse) -> Reservation { connection.reservation(of: id, for: use) }
 }

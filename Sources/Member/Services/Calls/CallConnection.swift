@@ -26,7 +26,7 @@ public protocol CallConnection: AnyObject {
     func number(of field: [UInt8], _ call: CallID) -> UInt64?
     /// Whether the call has this field of Holdfast's own, with any value.
     func has(_ field: [UInt8], _ call: CallID) -> Bool
-    /// The name of a field that has the prefix of Holdfast's own, and is none of them.
+    /// The name of a metadata field that has Holdfast's prefix but is not known.
     func unknownField(of call: CallID) -> String?
 
     // MARK: Responses

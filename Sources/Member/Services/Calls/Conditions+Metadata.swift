@@ -30,8 +30,8 @@ public enum ConditionsText {
 
     /// Appends the fencing tokens of a field. Commas separate them, or blanks as in `HOLDFAST_FENCE`.
     ///
-    /// A name may have these bytes too. So they separate only with two of three signs:
-    /// a blank among them, the end of a token before them, and the kind of a token after them.
+    /// A name may contain commas and blanks too. So a run of them is a separator only if two of these three hold: it
+    /// contains a blank, the text before it ends like a token, and the text after it begins with a kind of token.
     public static func appendFences(in value: UnsafeRawBufferPointer, to fences: inout [[UInt8]]) {
         func isSeparator(_ byte: UInt8) -> Bool { byte == UInt8(ascii: ",") || isBlank(byte) }
         var (start, next) = (0, 0)
@@ -61,7 +61,7 @@ public enum ConditionsText {
         let text = String(decoding: value, as: UTF8.self)
         guard value.starts(with: "u/".utf8) else { return nil }
         guard value.firstRange(of: ";expires=".utf8) != nil else {
-            // With a comma and a space, it is two IDs that were joined.
+            // A value with a comma and a space is two IDs that a sender has joined.
             let isValid =
                 (3...ClientRequestLimits.nameBytesMax + 2).contains(value.count)
                 && value.firstRange(of: ", ".utf8) == nil
@@ -72,7 +72,7 @@ public enum ConditionsText {
         guard !name.isEmpty, name.count <= ClientRequestLimits.nameBytesMax, expiry.hasPrefix(";expires="),
             let milliseconds = UInt64(expiry.dropFirst(9)), milliseconds <= UInt64.max / 1_000_000
         else { return nil }
-        // Two IDs that were joined.
+        // Reject two IDs that a sender has joined.
         guard !name.contains(UInt8(ascii: ",")) || !text[..<mark].contains(";expires=") else { return nil }
         return (.named(Array(name), expires: milliseconds * 1_000_000), 0)
     }
@@ -130,7 +130,7 @@ public enum ConditionsText {
 
     /// The reverse of ``fence(_:)``.
     static func text(_ kind: String, _ name: [UInt8], token: Int64) -> String {
-        // With both, a name could look like a list of tokens.
+        // A name with both `=` and `,` could be parsed as a list of tokens, so its commas are escaped.
         let special = UInt8(ascii: name.contains(UInt8(ascii: "=")) ? "," : "%")
         var text: [UInt8] = []
         text.reserveCapacity(name.count + 32)

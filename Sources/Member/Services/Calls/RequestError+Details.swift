@@ -3,7 +3,8 @@ internal import Protobuf
 
 /// `google.rpc.Status` with `google.rpc.ErrorInfo` details, in which gRPC clients find the stable name of an error.
 extension RequestError {
-    /// The value of the trailer `holdfast-taken`: which changes of a request, counted from 1, have met another owner. The JSON API has no ``details``.
+    /// The value of the trailer `holdfast-taken`: the numbers, counted from 1, of the request's changes whose value has
+    /// another owner. The trailer is needed because the JSON API has no ``details``.
     public var takenParts: String? {
         let parts = reasons.filter { $0.code == "TAKEN" && $0.part > 0 }.map { String($0.part) }
         return parts.isEmpty ? nil : parts.joined(separator: ",")

@@ -59,7 +59,7 @@ public struct RequestError: Error, Hashable {
             #if Mutations
                 if hasMutation(.longListIsInternalError) { code = .internal }
             #endif
-        // As in all gRPC libraries. No client that uses one sends such bytes.
+        // All gRPC libraries use this status. No client that uses such a library sends these bytes.
         default: self.init(.internal, "grpc: error unmarshalling request: \(error)", .giveUp)
         }
     }
@@ -130,10 +130,10 @@ extension RequestError {
         case .notCaughtUp: self.init(EtcdError.learnerNotReady)
         case .unhealthy: self.init(EtcdError.unhealthy)
         case .tooManyLearners: self.init(EtcdError.tooManyLearners)
-        // etcd's tables have status codes for these two, but all its releases send them without one.
+        // etcd's tables have status codes for these two errors, but all its releases send them without one.
         case .notEnoughStarted: self.init(.unknown, EtcdError.memberNotEnoughStarted.message)
         case .transferFailed:
-            // The target may still campaign, and then it or a third member leads.
+            // The target may still campaign, and then it or a third member becomes the leader.
             self.init(.leaderTransferTimeout, outcome: .unknown)
         case .staleToken:
             self.init(RegistryError(.staleToken, "a fencing token of this change of the members is no longer valid"))

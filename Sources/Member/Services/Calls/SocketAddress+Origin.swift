@@ -1,7 +1,8 @@
 public import LinuxSystem
 
 extension SocketAddress {
-    /// The host by which a client is counted. A client with one IPv6 address usually has the 2⁶⁴ addresses of its network.
+    /// The host under which a client is counted. For IPv6 that is the /64 network, because a client usually has all its
+    /// addresses.
     public var origin: Host {
         switch host {
         case .v4, .path: host

@@ -22,7 +22,7 @@ struct StoredReason {
         return reason
     }
 
-    /// A stored error has no class, so its text must stand for it.
+    /// A stored error has no class, so the class is derived from its text.
     static func errorClass(ofLimit error: RegistryError) -> ErrorClass {
         error.isOverQuota ? .quota : passingLimits.contains(error.reason) ? .wait : .giveUp
     }

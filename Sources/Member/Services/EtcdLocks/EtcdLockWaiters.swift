@@ -3,7 +3,8 @@ internal import GRPC
 internal import MVCC
 internal import Replica
 
-/// Calls of this member's clients that wait for locks and elections of etcd's API, and the member's own requests for them.
+/// Calls of this member's clients that wait for locks and elections of etcd's API, and the requests that the member
+/// itself makes for them.
 struct EtcdLockWaiters {
     /// Maximum number of waiting calls and entries being released, together. Further calls are rejected. Each takes about a kilobyte.
     static let callsMax = 16_384
@@ -21,10 +22,11 @@ struct EtcdLockWaiters {
         let place: EtcdLockEntry
         let user: UserName?
         let queue: EtcdLockQueue
-        /// Unless the lease is the call's own, another call with it may have returned with the lock.
+        /// Whether the entry stays if it holds the lock. Unless the lease is the call's own, another call with the same
+        /// lease may have returned with the lock.
         let sparesHolder: Bool
 
-        /// Gives up the entry of a call that has ended without the lock.
+        /// Releases the entry of a call that has ended without the lock.
         init(_ place: EtcdLockEntry, of call: QueueCall) {
             (self.place, user, queue, sparesHolder) = (place, call.user, call.queue, !call.hasOwnLease)
         }
@@ -40,7 +42,7 @@ struct EtcdLockWaiters {
 
     private var calls: [RequestID: QueueCall] = [:]
     var queues = QueueWaiters()
-    /// Requests that failed and are repeated later.
+    /// Requests that failed and are retried later.
     private var postponed: [BackgroundRequest] = []
     /// Counts the calls, and the entries that are being released.
     private(set) var share = FairShare(limit: callsMax)
@@ -67,7 +69,7 @@ struct EtcdLockWaiters {
         call.phase = .ended
     }
 
-    // MARK: Errands
+    // MARK: Background requests
 
     mutating func begin(_ backgroundRequest: BackgroundRequest) {
         if case .release(let release) = backgroundRequest { share.add(1, of: release.user) }

@@ -36,7 +36,8 @@ extension EtcdLocksService {
         }
     }
 
-    /// The user's token may expire before the call ends. The release is therefore checked against the user's present permissions.
+    /// The user's auth token may expire before the call ends. The release is therefore checked against the user's
+    /// current permissions.
     private func command(of release: EtcdLockWaiters.Release) -> Command {
         let command = release.command(in: member.node.state)
         let auth = member.node.state.auth
@@ -122,7 +123,7 @@ extension EtcdLocksService {
         }
     }
 
-    /// Repeats postponed requests, except releases of entries that no longer exist.
+    /// Retries postponed requests, except releases of entries that no longer exist.
     func everySecond() {
         let view = member.node.state.view
         for backgroundRequest in waiters.takePostponed() {

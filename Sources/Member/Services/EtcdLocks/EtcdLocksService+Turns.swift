@@ -47,7 +47,7 @@ extension EtcdLocksService {
         guard !waiting.hasEnded else { return }
         if let place = waiting.place { return beginWaiting(waiting, at: place) }
         do throws(RequestError) {
-            // Only clients with permission to read the queue may learn that there is no leader.
+            // Only clients with permission to read the queue may learn that the election has no winner.
             try checkReadable(waiting.queue.range, waiting)
             guard case .observe = waiting.task else { return try respondWithLeader(waiting) }
             follow(QueueWaiters.observer, waiting)
@@ -68,7 +68,7 @@ extension EtcdLocksService {
         member.largeResponses.add(ResponseParts(leader: leader, member.header()), for: waiting.call)
     }
 
-    /// Completes a call whose key holds.
+    /// Completes a call whose key has acquired the lock or won the election.
     private func succeed(_ waiting: QueueCall, at revision: Revision) {
         guard case .acquire(let acquisition) = waiting.task, let place = waiting.place else { return }
         do throws(RequestError) {
@@ -76,7 +76,7 @@ extension EtcdLocksService {
         } catch {
             return end(waiting, error)
         }
-        // A trailer has little room.
+        // Omit the token for a long name, because a trailer has little room.
         let fence =
             acquisition.queue.name.count > FencedLockLimits.nameBytesMax
             ? nil : ConditionsText.text(of: .election(acquisition.queue), token: place.created.number)
@@ -109,7 +109,8 @@ extension EtcdLocksService {
         LeaderResponse(header: member.header(), kv: EtcdAPI.KeyValue(keyValue)).encoded()
     }
 
-    /// Sends the leader to an observer, unless it was sent already. An observer whose client does not read gets the then present leader later.
+    /// Sends the winner to an observer, unless it was sent already. An observer whose client does not read gets the
+    /// latest winner later.
     private func writeLeader(_ waiting: QueueCall) {
         guard let keyValue = member.node.state.locks.leader(of: waiting.queue) else { return }
         let reported = QueueCall.Reported(key: keyValue.key, modified: keyValue.modified)
@@ -134,7 +135,7 @@ extension EtcdLocksService {
         }
     }
 
-    /// If so, the call is notified when there is room.
+    /// Whether the call must wait before it can send this key. If so, it is notified when there is room.
     private func mustWait(toSend keyValue: MVCC.KeyValue, on call: Call) -> Bool {
         if call.holdsBack() { return true }
         let bytes = keyValue.key.count + keyValue.value.count

@@ -156,7 +156,8 @@ final class EtcdLocksService: Service {
         guard !waiting.hasEnded else { return }
         giveUp(waiting)
         var rejection = rejection
-        // The release may fail, for example for lack of a permission, and it leaves a key that has become the oldest.
+        // The outcome is unknown: the release may fail, for example for lack of a permission, and it keeps a key that
+        // has become the oldest.
         if let place = waiting.place, place.exists(in: member.node.state.view) {
             rejection.outcome = .unknown
         }
@@ -181,20 +182,21 @@ final class EtcdLocksService: Service {
     func endWaitingCalls(of user: UserName?, _ error: RequestError) {
         for waiting in waiters.ordered where user == nil || waiting.user == user {
             var error = error
-            // Its entry may be on its way to the log.
+            // The call's log entry may be in flight.
             if case .acquire = waiting.task, waiting.place == nil { error.outcome = .unknown }
             end(waiting, error)
         }
     }
 
-    /// Other calls are checked when their entry is applied, or their read has succeeded.
+    /// Ends the calls in queues whose users have lost their permission. Other calls are checked when their entry is
+    /// applied, or their read has succeeded.
     func endCallsWithoutPermission(in auth: AuthStore) {
         for waiting in waiters.ordered where waiting.place != nil || waiting.phase == .following {
             if let error = auth.openCallError(waiting.queue.range, of: waiting.caller) { end(waiting, error) }
         }
     }
 
-    /// Their streams have no end of their own.
+    /// The calls of Observe, whose streams never end by themselves.
     var observers: [QueueCall] { waiters.ordered.filter { if case .observe = $0.task { true } else { false } } }
 
     func endCallsThatRequireLeader() {

@@ -14,11 +14,11 @@ internal import Replica
 /// A request of an ended call may still be in progress. Its result then only shows what must be cleaned up.
 final class QueueCall {
     enum Task {
-        /// Lock and Campaign: completed once the call's key holds.
+        /// Lock and Campaign: completed once the call's key has acquired the lock or won the election.
         case acquire(EtcdLockAcquisition)
-        /// Leader: returns the present leader.
+        /// Leader: returns the current winner.
         case leader(EtcdLockQueue)
-        /// Observe: sends the present leader and every later one.
+        /// Observe: sends the current winner and every later one.
         case observe(EtcdLockQueue)
     }
 
@@ -30,7 +30,7 @@ final class QueueCall {
         case reading
         /// The call waits for changes of the queue.
         case following
-        /// The call's key holds. A linearizable read must confirm that it still does.
+        /// The call's key has acquired the lock. A linearizable read must confirm that it still has it.
         case confirming
         case ended
     }
@@ -40,7 +40,7 @@ final class QueueCall {
     let id: RequestID
     let task: Task
     let queue: EtcdLockQueue
-    /// The client's metadata requests an error while there is no leader.
+    /// Whether the client's metadata requests an error while there is no Raft leader.
     let requiresLeader: Bool
     /// The caller, while authentication is enabled.
     let caller: Caller?
@@ -48,7 +48,7 @@ final class QueueCall {
     /// Whether the member grants a lease for this call, which no other call can know.
     let hasOwnLease: Bool
     var phase: Phase
-    /// The command in progress, which is proposed again if the leader is lost.
+    /// The command in progress, which is proposed again if the Raft leader is lost.
     var command: [UInt8] = []
     var deadline: TimerID?
 
@@ -61,7 +61,7 @@ final class QueueCall {
     var reported: Reported?
     /// An observer's client has not read what was sent.
     var isFull = false
-    /// The leader has changed meanwhile and must be sent later.
+    /// The winner has changed meanwhile and must be sent later.
     var isBehind = false
 
     struct Reported: Hashable {

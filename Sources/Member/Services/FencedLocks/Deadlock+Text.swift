@@ -2,11 +2,11 @@ public import Coordination
 public import MVCC
 
 extension Deadlock {
-    /// A kind of `ClusterHealth.Problem`.
+    /// The kind of `ClusterHealth.Problem` that a deadlock is.
     static let kind = "deadlock"
     private static let holdersShownMax = 8
 
-    /// For people: the cycle, and the command that ends it.
+    /// Describes the cycle, and the command that ends it.
     ///
     /// - Parameter mayRead: locks that the reader may not see are not named.
     public func text(_ locks: LockView, mayRead: (KeyRange) -> Bool) -> String {

@@ -12,15 +12,15 @@ internal import Protobuf
 internal import Reactor
 internal import Replica
 
-/// A call of Wait or Take that waits until its entries hold.
+/// A call of Wait or Take that waits until its entries are granted.
 struct LockWait {
     let call: Call
-    /// It waits for one after the other.
+    /// The locks, for which the call waits one after the other.
     let names: [LockName]
     let token: Int64
     var caller: Caller?
     var user: UserName? { caller?.user }
-    /// The response of Take. Its entry is applied, so whatever ends the wait, it succeeds.
+    /// The response of a Take. Its log entry is already applied, so the call succeeds whatever ends the wait.
     var taken: (response: TakeResponse, replay: Outcome.Replay)?
     var timer: TimerID?
 
@@ -42,7 +42,7 @@ struct LockWaits {
 extension FencedLocksService {
     var share: FairShare { waits.share }
 
-    /// Responds once all entries hold, or one is gone.
+    /// Responds once all entries are granted, or one is gone.
     func wait(_ wait: LockWait) throws(RequestError) {
         let state = member.node.state
         for name in wait.names {
@@ -57,7 +57,7 @@ extension FencedLocksService {
         finish(wait, isHeld: true)
     }
 
-    /// The same for at most this time.
+    /// Waits for the entries at most for this time.
     func wait(_ wait: LockWait, milliseconds: UInt64) {
         let (id, limit) = (wait.call.requestID, member.loop.now + .milliseconds(min(milliseconds, 1 << 32)))
         var wait = wait
@@ -137,7 +137,7 @@ extension FencedLocksService {
 }
 
 extension ServiceHost {
-    /// Many waiters ask for them, so they are searched only after a change.
+    /// The current deadlocks. Many waiters ask for them, so they are searched only after a change.
     public var deadlocks: [Deadlock] {
         let (service, changes) = (services.fencedLocks, node.state.lockTable.changes)
         if changes.since(service.waits.found.position)?.isEmpty != true {

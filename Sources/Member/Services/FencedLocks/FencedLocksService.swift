@@ -83,7 +83,7 @@ final class FencedLocksService: Service {
         var response = TakeResponse()
         (response.header, response.token) = (member.header(outcome.revision), token)
         response.fences = take.names.map { ConditionsText.text(of: $0, token: token) }
-        // The member may have chosen another ID in an earlier attempt.
+        // For a retry, look up the lease: the member may have chosen another lease ID in an earlier attempt.
         let lease = outcome.replay == .none ? take.lease : member.node.state.locks.lease(of: token, in: take.names[0])
         response.lease = (lease == .none ? take.lease : lease).rawValue
         response.ttlMilliseconds = (member.node.state.leases[lease]?.timeToLive ?? take.timeToLive)?.milliseconds ?? 0
@@ -150,7 +150,7 @@ final class FencedLocksService: Service {
         return try names(first + request.names, or: request.election, call)
     }
 
-    /// At least one.
+    /// Returns the names of the locks, or that of the election. There is at least one.
     private func names(_ locks: [String], or election: [UInt8], _ call: Call) throws(RequestError) -> [LockName] {
         if !election.isEmpty, locks.allSatisfy(\.isEmpty) { return [.election(EtcdLockQueue(election))] }
         var names: [LockName] = []
@@ -234,7 +234,8 @@ final class FencedLocksService: Service {
 }
 
 extension LockName {
-    /// For how long the minimum times and lock delays of former holders still keep it taken. It is 0 only if none does.
+    /// How long the lock still stays taken because of the minimum hold times and lock delays of former holders. It is 0
+    /// only if there are none.
     func delayedMilliseconds(in state: CoordinationState, at time: UInt64) -> UInt64 {
         let timeOfDay = state.history.unixNanoseconds(at: time)
         let ends = state.locks.delays(of: self).filter { $0.end > time }.map { $0.end(at: time, timeOfDay: timeOfDay) }

@@ -10,7 +10,7 @@ internal import Replica
 ///
 /// A turn looks only at the queues that have changed, and in each at the entries that have changed and at the first ones.
 struct QueueWaiters {
-    /// The token of an observer, which is told of every change and stays.
+    /// The token that marks an observer, which is notified of every change and stays in the table.
     static let observer: Int64 = 0
 
     /// A call that no longer waits, or an observer whose queue has changed.
@@ -39,7 +39,7 @@ struct QueueWaiters {
         let place = rank(of: token + 1, in: name)
         lines[name, default: []].insert((token, id), at: place)
         places[id] = (name, token)
-        // An earlier end may have passed in this turn, and other calls have not seen that yet.
+        // Keep an earlier end: it may have passed in this turn, and other calls have not seen that yet.
         if let end = state.locks.delays(of: name).map(\.end).min() { delayed[name] = min(end, delayed[name] ?? .max) }
     }
 
@@ -75,7 +75,7 @@ struct QueueWaiters {
         return decisions
     }
 
-    /// The token of an entry for which a call waits although the entry holds or is gone.
+    /// The token of an entry for which a call waits although the entry is granted or gone.
     func overlookedToken(in state: CoordinationState) -> Int64? {
         places.values.filter { name, token in
             if case .waits = state.locks.standing(of: token, in: name) { false } else { token != Self.observer }

@@ -3,7 +3,7 @@ internal import MVCC
 internal import Replica
 
 extension ServiceHost {
-    /// The end of a lease releases its locks.
+    /// Requires the permissions for the consumer locks that a lease holds, because ending the lease releases them.
     func requireTopicsOfConsumers(of lease: LeaseID, _ call: Call) throws(RequestError) {
         guard isAuthEnabled else { return }
         for key in node.state.leases.attached.keys(of: lease, in: .prefix(FencedLockQueue.places)) {

@@ -4,19 +4,20 @@ internal import MVCC
 internal import Reactor
 internal import Replica
 
-/// Finds the consumers for `/metrics`. Each request reads a part of them, and the most urgent are kept, so many consumers hide none that needs help.
+/// Finds the consumers for `/metrics`. Each request scans a part of them, and the most urgent are kept, so that a large
+/// number of consumers cannot hide one that needs attention.
 struct ConsumerScan {
     static let reportedMax = 1_000
     private static let stepsMax = 2_000
 
-    /// Those of the last complete pass.
+    /// The consumers found by the last complete pass.
     private var last: [ConsumerLag]?
     private var current: [ConsumerLag] = []
     private var next = Topic.all.key
 
     mutating func advance(on view: StoreView, at time: UInt64, steps: Int = stepsMax) -> [ConsumerLag] {
         let page = ConsumerLag.page(from: next, steps: steps, in: view, at: time)
-        // Consumers that were abandoned long ago must not displace those that can still be saved.
+        // Ranks a consumer. Those that were abandoned long ago must not displace those that can still catch up.
         func urgency(_ lag: ConsumerLag) -> (Int, Int) {
             (lag.isOvertaken ? 50 : min(lag.retentionPercent, 100), lag.messages)
         }
@@ -30,7 +31,7 @@ struct ConsumerScan {
 /// The consumers for one reader of `/metrics`.
 public struct ConsumerReport {
     public private(set) var named: [ConsumerLag] = []
-    /// Those whose names the reader must not see.
+    /// The consumers whose names the reader must not see.
     public private(set) var unnamed: [ConsumerLag] = []
 
     public init(_ lags: [ConsumerLag], isNamed: (ConsumerLag) -> Bool) {
@@ -41,7 +42,8 @@ public struct ConsumerReport {
 }
 
 extension ServiceHost {
-    /// Names the consumers of the topics that the client with these credentials may read. An invalid token counts as none.
+    /// Names the consumers of the topics that the client with these credentials may read. An invalid auth token counts
+    /// as none.
     public func consumerReport(token: [UInt8]?, certificate: UserCertificate?) -> ConsumerReport {
         let (knowsUsers, principal) = readerOfMetrics(token: token, certificate: certificate)
         let auth = node.state.auth
@@ -50,7 +52,8 @@ extension ServiceHost {
         }
     }
 
-    /// The member may have topics and quotas, and not yet know the users that protect their names.
+    /// Identifies the reader of `/metrics`. `knowsUsers` is false while the member may have topics and quotas, but not
+    /// yet the users whose permissions protect their names.
     func readerOfMetrics(token: [UInt8]?, certificate: UserCertificate?) -> (knowsUsers: Bool, principal: Principal?) {
         let principal = isAuthEnabled ? try? services.auth.principal(token: token, certificate: certificate) : nil
         return (condition.unmet.isDisjoint(with: [.joined, .permissions, .noMigration]), principal)

@@ -10,7 +10,7 @@ struct FeedScan {
     /// The lowest position in the last complete pass, among the feeds whose history is kept.
     private var last: Revision?
     private var hasCompletePass = false
-    /// The same in the pass that is under way, and the key at which it continues.
+    /// The lowest position in the current pass, and the key at which the pass continues.
     private var current: Revision?
     private var next = FeedPosition.prefix
 
@@ -19,10 +19,11 @@ struct FeedScan {
     /// Nil if no feed needs history.
     var oldest: Revision? { [last, current].compactMap { $0 }.min() }
 
-    /// The revision up to which a compaction spares all feeds.
+    /// The highest revision, up to `target`, to which the store can be compacted without affecting a feed.
     func limit(for target: Revision) -> Revision { hasCompletePass ? min(target, oldest ?? target) : .zero }
 
-    /// - Parameter history: a position of another one needs no revisions of this one.
+    /// - Parameter history: the ID of the store's history. A position of another history needs no revisions of this
+    ///   one.
     mutating func advance(on view: StoreView, history: UInt64 = 0, feedsMax: Int = FeedPosition.feedsMax) {
         let floor = max(view.compacted.number, view.revision.number - FeedPosition.revisionsKeptMax)
         var (count, rest) = (0, [UInt8]?.none)
@@ -52,6 +53,6 @@ struct FeedScan {
 }
 
 extension ServiceHost {
-    /// How far the slowest feed whose history is kept was behind at the last look, a second ago.
+    /// The lag of the slowest feed whose history is kept, as measured within the last second.
     public var feedLag: Int64 { feeds.lag }
 }

@@ -4,7 +4,8 @@ internal import Storage
 /// Input that waits for the end of the turn.
 struct InputQueue {
     var completions: [DiskCompletion] = []
-    /// It precedes the messages: one of them may ask for a pre-vote that this member grants only after it.
+    /// This input is stepped before the messages, because one of them may request a pre-vote that this member grants
+    /// only after losing its leader.
     var lossOfLeader: Replica.Input?
     var messages: [(sender: Sender, messages: [PeerMessage])] = []
     /// Input that is stepped one by one, such as a lost link or a cancelled request.
@@ -13,8 +14,9 @@ struct InputQueue {
     var hasMoreWork = false
 
     private var requests: [Request] = []
-    /// The commands of the last writes, and for each of these its place in `requests` and its end here.
-    /// They get their slices when the array is complete, because an append would copy an array that has slices.
+    /// The commands of the latest writes, concatenated, and for each its index in `requests` and its end in this array.
+    /// The requests get their slices only when the array is complete, because an append would copy an array that has
+    /// slices.
     private var commands: [UInt8] = []
     private var writes: [(place: Int, end: Int)] = []
 

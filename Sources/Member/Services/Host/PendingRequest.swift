@@ -5,7 +5,7 @@ internal import Replica
 enum PendingRequest {
     /// For a client's call. `growth` is what a write counts in the ``StoreRoom`` until it has ended.
     case call(Call, Completion, isWrite: Bool, growth: Int)
-    /// Of the member itself. No client waits for it, or its result matters even without the client.
+    /// A request of the member itself. No client waits for it, or its result matters even without the client.
     case own((Reply) -> Void)
 
     /// An error that a completion throws ends the call.

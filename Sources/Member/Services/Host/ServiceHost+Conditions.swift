@@ -31,9 +31,11 @@ extension ServiceHost {
         conditions.digest = digest(of: content(), command, id, call)
     }
 
-    /// A client chooses new IDs for its items each time that it sends a write. So they are no part of its contents.
+    /// The digest that binds a request ID to its contents. It leaves out the IDs of new queue items, because a client
+    /// generates new ones each time that it sends a write.
     ///
-    /// An ID with an expiry may also go to a member of 0.3.0, which counts them. So there they count, unless the first write had no expiry.
+    /// A request ID with an expiry may also go to a member of 0.3.0, whose digest includes them. So they are included
+    /// for such an ID, unless the first write had no expiry.
     private func digest(of content: [UInt8], _ command: Command, _ id: ClientRequestID, _ call: Call) -> UInt64 {
         func digest(_ bytes: [UInt8]) -> UInt64 {
             var hash = StableHash()
@@ -51,9 +53,11 @@ extension ServiceHost {
         return isBare ? bare : digest(content)
     }
 
-    /// Whether a call is a retry that gets its stored result. What has changed since the first attempt is then no reason to reject it.
+    /// Whether a call is a retry that gets its stored result. What has changed since the first attempt is then no
+    /// reason to reject it.
     ///
-    /// - Throws: below ``Feature/requestIDsByText``, the mismatch if the first attempt had another expiry. Only that error makes the client try the right one.
+    /// - Throws: below ``Feature/requestIDsByText``, a mismatch error if the first attempt had another expiry. Only
+    ///   that error makes the client try the right expiry.
     func isRetry(_ call: Call?) throws(RequestError) -> Bool {
         guard let call, case .valid(let id, _) = call.requestIDField else { return false }
         let (user, time) = ((try? user(of: call)) ?? UserName(""), node.clusterTime(at: loop.now))
@@ -72,7 +76,8 @@ extension ServiceHost {
         return conditions.fences
     }
 
-    /// The tokens that the entry of a plain write carries. Below the feature level only the read before it checks them.
+    /// The fencing tokens that the log entry of a plain write carries. Without the feature `fencedAdministration` it
+    /// carries none, and only the read before the write checks them.
     func loggedFences(of call: Call) throws(RequestError) -> [Fence] {
         let fences = node.state.allows(.fencedAdministration) ? try fences(of: call) : []
         #if Mutations
@@ -81,7 +86,8 @@ extension ServiceHost {
         return fences
     }
 
-    /// Rejects a call whose tokens are not valid in the present state. Only after a linearizable read is that the cluster's state.
+    /// Rejects a call whose fencing tokens are not valid in this member's state. That state is current only after a
+    /// linearizable read.
     ///
     /// - Parameter user: whose permissions count; nil for the caller's.
     func check(_ fences: [Fence], of call: Call, as user: UserName? = nil) throws(RequestError) {
@@ -162,7 +168,7 @@ extension RequestError {
         if rejection.code == .limit { errorClass = StoredReason.errorClass(ofLimit: rejection) }
     }
 
-    /// The same for an error that the member finds itself, and that is not stored.
+    /// Converts an error that the member finds itself, and that is not stored.
     init(_ rejection: RegistryError, _ errorClass: ErrorClass) {
         self.init(rejection)
         self.errorClass = errorClass

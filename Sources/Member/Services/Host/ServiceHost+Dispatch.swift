@@ -77,7 +77,7 @@ extension ServiceHost {
         withdraw(id)
     }
 
-    /// Takes back a request whose result is no longer needed.
+    /// Cancels a request whose result is no longer needed.
     func withdraw(_ id: RequestID) {
         // The request may not have been passed to the replica yet.
         inputs.removeRequest(id)
@@ -90,7 +90,7 @@ extension ServiceHost {
         return message
     }
 
-    /// The message must have no fields, but its lists may have capacity.
+    /// Decodes into an existing message, which must be empty. Its arrays may have capacity, which is reused.
     static func decode(
         _ bytes: UnsafeRawBufferPointer, into message: inout some ProtobufMessage, reusing arrays: inout ReusedArrays
     ) throws(RequestError) {

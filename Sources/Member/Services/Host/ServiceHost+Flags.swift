@@ -3,10 +3,12 @@ internal import EtcdAPI
 internal import Raft
 internal import Replica
 
-/// What every call needs to know about the replica. It is read once after each step, because that costs less.
+/// Facts about the replica that every call needs. They are cached after each step, which costs less than reading them
+/// for each call.
 struct ReplicaFlags {
     var isAuthEnabled = false
-    /// No token was issued in a cluster whose leader has never had a user, so that leader need not look for one in each call.
+    /// Whether a call may have an auth token that this member has not applied yet. False at a leader that has never had
+    /// a user, because no token was ever issued then.
     var mayBeBehindToken = true
     var hasQuotas = false
     var isAudited = false
@@ -33,7 +35,7 @@ extension ServiceHost {
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
             hasQuotas: !node.state.quotas.isEmpty, isAudited: node.state.audit.isRecording,
             recordsAccess: node.state.allows(.accessRecord), revokedCount: node.state.auth.revokedCount,
-            // No member can be faster than a slow leader.
+            // A leader that is only slow does not count as impaired, because no other member can be faster.
             isImpaired: node.impairment.map { !$0.isOnlySlow || !node.raft.isLeader } == true
                 || !condition.unmet.isDisjoint(with: .ownData),
             appliedIndex: node.state.appliedIndex, term: node.raft.term.number, history: node.state.history.id)

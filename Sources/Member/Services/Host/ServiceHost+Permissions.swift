@@ -23,7 +23,7 @@ extension ServiceHost {
         guard version != permissionsVersion else { return }
         permissionsVersion = version
         let auth = node.state.auth
-        // Leases keep their renewers while authentication is off, so deletions count then too.
+        // Leases keep their renewers while authentication is off, so the lease service must see deleted users then too.
         for service in auth.isEnabled ? services.all : [services.lease] { service.endCallsWithoutPermission(in: auth) }
     }
 

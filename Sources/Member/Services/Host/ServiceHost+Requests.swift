@@ -29,7 +29,7 @@ extension ServiceHost {
         }
     }
 
-    /// The same for a write whose result does more than end the call.
+    /// Proposes the write of a call, for a result that does more than end the call.
     func write(
         _ command: Command, requested request: (any ProtobufMessage)? = nil, _ call: Call,
         then completion: @escaping (Outcome) throws(RequestError) -> Void
@@ -43,7 +43,7 @@ extension ServiceHost {
     ) throws(RequestError) {
         switch command {
         case .alarm: break
-        // A mirror's own users protect its copy, perhaps for years.
+        // A mirror accepts these changes, because its own users protect its copy, perhaps for years.
         case .auth(.changePassword) where isMigrating, .auth(.revokeCertificate) where isMigrating,
             .auth(.acceptCertificate) where isMigrating:
             break
@@ -72,7 +72,8 @@ extension ServiceHost {
         }
     }
 
-    /// A relay adds its position to a message that may be as large as a request, and `make-mirror` its fence to such a put.
+    /// Whether a write exceeds the size limit only by the position of a copy. A relay adds its position to a message
+    /// that may be as large as a request, and `make-mirror` adds its fence to such a put.
     private func isLargestCopy(_ command: Command, bytes: Int) -> Bool {
         if case .transaction(let copy) = command, case .put(let put) = copy.success.first,
             copy.comparisons.first?.range.key.starts(with: MirrorFenceKey.prefix) == true
@@ -111,8 +112,8 @@ extension ServiceHost {
         inputs.setCommand(head, body)
     }
 
-    /// Registries have their own limits, and members apply them to each entry that they read from the log.
-    /// An entry beyond them would stop every member.
+    /// Rejects a command that exceeds the limits of the registries. Members check those limits when they decode an
+    /// entry from the log, so an entry beyond them would stop every member.
     private func checkDecodable(_ encoded: [UInt8]) throws(RequestError) {
         guard Command.isDecodable(encoded[...]) else {
             throw RequestError(.invalidArgument, "holdfast: a field of the request is too long")
@@ -125,12 +126,13 @@ extension ServiceHost {
         submit(.read, call, .read(body))
     }
 
-    /// The same for a response that may be large. It is produced when the client has read earlier ones, and there is memory.
+    /// A linearizable read whose response may be large. The response is produced when the client has read earlier ones,
+    /// and there is memory.
     func list(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) {
         read(call) { [unowned self] () throws(RequestError) in try listLocally(call, body) }
     }
 
-    /// The same without a linearizable read.
+    /// Like ``list(_:_:)``, but without a linearizable read.
     func listLocally(_ call: Call, _ body: @escaping () throws(RequestError) -> Void) throws(RequestError) {
         guard call.hasUnreadResponses || memory.isShort else { return try body() }
         call.whenThereIsRoom(body)
@@ -146,7 +148,7 @@ extension ServiceHost {
             Request(id: id, operation: operation, deadline: deadline(of: call), requiresLeader: call.requiresLeader))
     }
 
-    /// Until when a wait of the call may last that begins now.
+    /// The deadline for a wait of the call that begins now.
     @inline(__always)
     func deadline(of call: Call) -> Instant {
         let timeLimit = loop.now + requestTimeout
@@ -195,7 +197,8 @@ extension ServiceHost {
             do throws(RequestError) {
                 try complete(call, completion, completed.result)
             } catch {
-                // An error that was applied is the result of the entry, and certain unless another attempt may follow it.
+                // An error from the state machine is the result of the entry. It is final, unless another attempt may
+                // still follow it.
                 if case .applied(let outcome) = completed.result, !outcome.isProvisional {
                     call.failAllAttempts(error)
                 } else {
@@ -239,7 +242,7 @@ extension ServiceHost {
         }
         if !fields.isEmpty { response += fields }
         call.respond(response, again: outcome.replay, fence: fence)
-        // A response with a trailer may wait in its own array.
+        // Do not reuse the array of a response with a trailer, which may still be queued.
         if outcome.replay == .none, fence == nil { buffers.response = response.keptForReuse }
     }
 
@@ -271,13 +274,14 @@ extension ServiceHost {
 }
 
 extension [UInt8] {
-    /// Returns the memory of the array without its bytes, and leaves it none.
+    /// Returns the array emptied but with its capacity, and leaves this one without storage.
     mutating func takeForReuse() -> [UInt8] {
         var taken = takeAll()
         taken.removeAll(keepingCapacity: true)
         return taken
     }
 
-    /// Empty if the array is so large that an allocation costs little beside its bytes.
+    /// The array, if it is worth reusing. Empty if it is so large that an allocation costs little compared with filling
+    /// it.
     var keptForReuse: [UInt8] { capacity <= Request.sharedCommandBytesMax ? self : [] }
 }

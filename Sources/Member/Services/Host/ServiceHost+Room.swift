@@ -9,7 +9,7 @@ internal import Reactor
 internal import Replica
 internal import ServerConfiguration
 
-/// What a member does about its ``StoreRoom``.
+/// The work in progress with which a member enforces its ``StoreRoom``.
 struct RoomWork {
     /// A write that waits for room. Its call is among the pending requests, unless it was cancelled.
     struct Waiting {
@@ -39,13 +39,13 @@ struct RoomWork {
 package struct RoomRefusals {
     package internal(set) var alarms = 0
     package internal(set) var writes = 0
-    /// What the last of those writes needed.
+    /// The room that the last rejected write needed.
     package internal(set) var lastNeed = 0
 }
 
 /// Admits writes, compacts, and raises the NOSPACE alarm, by the rule of ``StoreRoom``.
 extension ServiceHost {
-    /// The memory of the state without the history that gives way, and as much again for a second copy.
+    /// The memory of the state without its compactable history, doubled to allow for a second copy.
     public var storeMemoryBytes: Int { 2 * room.memory.live }
 
     /// Whether live data fills this member's memory, so that a NOSPACE alarm must stay.
@@ -75,7 +75,8 @@ extension ServiceHost {
         if let space = room.crowded(for: roomWork.waiting.first?.need, knowsQuota: node.raft.isLeader) {
             compact(for: space)
         }
-        // A member that has no clients of its own must stop the writes of the others.
+        // Raise the alarm even without a rejected write: a member without clients of its own must stop the writes that
+        // arrive through the others.
         if room.memory.live > room.memory.limit, node.raft.leader != nil, !isMigrating {
             raiseNoSpace(for: room.memory)
         }
@@ -90,13 +91,14 @@ extension ServiceHost {
             return WriteSize.putOverheadBytes &+ put.key.count &+ put.value.count
         }
         guard command.needsRoom else { return 0 }
-        // A put that keeps its value is a small entry, so the limits of the log do not see what it adds. All members may admit such puts at once.
+        // A put that keeps its value is a small entry, so the log's limits do not see how much it adds to the store.
+        // Count it once for each member, because all may admit such puts at the same time.
         return WriteSize.bytes(of: command, encoded: bytes) { key in
             (node.state.view.get(key)?.value.count ?? 0) * max(node.raft.configuration.members.count, 1)
         }
     }
 
-    /// Whether a write goes on at once. If not, pass it to ``waitForRoom(_:of:keeping:_:then:)``.
+    /// Whether a write may proceed at once. If not, pass it to ``waitForRoom(_:of:keeping:_:then:)``.
     @inline(__always)
     func hasRoom(for need: Int) -> Bool { need == 0 || (room.fits(need) && roomWork.waiting.isEmpty) }
 
@@ -115,7 +117,7 @@ extension ServiceHost {
             try body()
         case .admitted where roomWork.waiting.isEmpty: try body()
         case .admitted, .waits:
-            // No history is deleted for a write that its entry is going to deny.
+            // Do not delete history for a write that will be denied for lack of permission.
             guard (try? requirePermission(call) { $0.keyError(of: command, $1) }) != nil else { return try body() }
             try call.hold(bytes + Self.waitingWriteBytes)
             let write = RoomWork.Waiting(
@@ -131,7 +133,8 @@ extension ServiceHost {
 
     private func admission(of need: Int, usesReserve: Bool) -> StoreRoom.Admission {
         let admission = room.admission(of: need, usesReserve: usesReserve)
-        // No compaction can be stored, and the replica rejects the write with that reason.
+        // With a full disk no compaction can be stored. Admit the write, so that the replica rejects it with that
+        // reason.
         return admission == .waits && node.isOutOfSpace ? .admitted : admission
     }
 
@@ -159,7 +162,8 @@ extension ServiceHost {
     private func rejectUnlessRetry(_ call: Call, need: Int, lacking kind: StoreRoom.Kind) throws(RequestError) {
         guard try !isRetry(call) else { return }
         (roomWork.refusals.writes, roomWork.refusals.lastNeed) = (roomWork.refusals.writes &+ 1, need)
-        // The alarm stops the writes of all users. A request that is too large for the rest, or has no user, only fails by itself.
+        // The alarm stops the writes of all users. So a request that is merely too large for the remaining room, or has
+        // no user, fails without raising it.
         if room[kind].isFull, (try? requirePermission(call) { $0.anyUserError($1) }) != nil {
             raiseNoSpace(for: room[kind])
         }
@@ -188,7 +192,8 @@ extension ServiceHost {
 
     // MARK: Compaction
 
-    /// Deletes the older half of the larger history. Any member may: their memory and their disks can differ.
+    /// Deletes the older half of the larger history. Any member may do so, because members can differ in memory and
+    /// disk size.
     private func compact(for space: StoreRoom.Space) {
         let view = node.state.view
         guard !roomWork.isCompacting, !roomWork.isPaused, view.isSwept, node.raft.leader != nil else { return }
@@ -196,7 +201,8 @@ extension ServiceHost {
         let floor = isOfUsers ? view.compacted : view.registriesCompacted
         let command: Command =
             if floor >= view.revision {
-                // A compaction keeps the tombstones of its own revision. This entry makes a further one.
+                // A compaction keeps the tombstones of its own revision. This entry creates a further revision, so that
+                // they can go too.
                 .policy(.reclaim(.registryHistory(before: view.revision.next)))
             } else if isOfUsers {
                 .compactByItself(Compaction(revision: view.middle(after: floor)))

@@ -63,7 +63,8 @@ extension ServiceHost {
 }
 
 extension Transaction {
-    /// Also those of nested transactions, whose depth the decoder limits.
+    /// The transaction without its comparisons, which are counted. It includes nested transactions, whose depth the
+    /// decoder limits.
     fileprivate func withoutComparisons(counting count: inout Int) -> Transaction {
         count += comparisons.count
         func stripped(_ operations: [Operation]) -> [Operation] {

@@ -38,7 +38,7 @@ public final class ServiceHost {
     var deferred: DeferredCalls
 
     private(set) lazy var services = ServiceTable(of: self)
-    /// By the number of the ``RequestID``.
+    /// The requests that wait for the replica, by the number of their ``RequestID``.
     var pending: IntegerMap<PendingRequest>
     var internalRequests: UInt32 = 0
     var revisionWaits: IntegerMap<RevisionWait>
@@ -88,7 +88,7 @@ public final class ServiceHost {
         readFlags()
         measureRoom()
         unmetAtLastTurn = condition.unmet
-        // Watchers begin at the revision of the start.
+        // Create the services now, so that watchers begin at the revision of the start.
         _ = services
     }
 

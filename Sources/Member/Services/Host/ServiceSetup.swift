@@ -4,7 +4,8 @@ public import Observability
 public import Reactor
 public import ServerConfiguration
 
-/// What the services need beside the replica. A member makes it before it reads its log, so that a wrong setting stops it at once.
+/// What the services need in addition to the replica. A member creates it before it reads its log, so that an invalid
+/// setting stops it at once.
 public struct ServiceSetup {
     let settings: ServerSettings
     let loop: EventLoop

@@ -8,7 +8,7 @@ public struct StoreQuota: Hashable {
     /// The size of the audit log. It counts for the quota, and no compaction frees it.
     var auditBytes = 0
 
-    /// Of two settings, where 0 is no limit.
+    /// The higher of two quota settings, where 0 means no limit.
     public static func higher(_ one: UInt64, _ other: UInt64) -> UInt64 { min(one, other) == 0 ? 0 : max(one, other) }
 
     public func bytes(of view: StoreView) -> Int { view.liveBytes + view.historyBytes + auditBytes }

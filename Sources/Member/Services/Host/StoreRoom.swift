@@ -5,18 +5,20 @@
 internal import Coordination
 internal import MVCC
 
-/// The three limits of a store, and their one rule. All figures follow from the state, and none from the size of the process.
+/// The three limits of a store (quota, memory and disk), and the rule that they share. All figures are computed from
+/// the state, and none from the size of the process.
 ///
-/// A write that fits is admitted. One that fits beside the live data waits for a compaction. Only the others fail.
-/// So that writes seldom wait, the older half of the history is compacted when 80 % of a limit is used.
+/// A write that fits is admitted. A write that would fit without the history waits for a compaction. Only the others
+/// fail. So that writes seldom wait, the older half of the history is compacted when 80 % of a limit is used.
 struct StoreRoom {
     enum Kind: String {
         case quota, memory
-        /// It rejects nothing here. A member whose disk is full says so itself, and the other members continue.
+        /// The disk limit rejects no writes here. A member whose disk is full reports that itself, and the other
+        /// members continue.
         case disk
     }
 
-    /// One limit, and what takes it.
+    /// One limit, and its usage.
     struct Space {
         let kind: Kind
         var limit = unlimited
@@ -27,14 +29,14 @@ struct StoreRoom {
         /// By how much the workers of queues may exceed the limit.
         var reserve = 0
 
-        /// Low enough for sums.
+        /// Stands for no limit, and is low enough that sums do not overflow.
         static let unlimited = Int.max / 4
 
         var used: Int { live + history.users + history.registries }
 
         var isNearlyFull: Bool { live >= limit / 5 * 4 }
 
-        /// The NOSPACE alarm is raised only while this holds, and cleared when it no longer does.
+        /// The NOSPACE alarm is raised only while this is true, and cleared when it no longer is.
         var isFull: Bool { live >= limit / 10 * 9 }
 
         /// A little history stays until a write needs its room, so that watchers can continue in a store that is nearly full.
@@ -46,18 +48,18 @@ struct StoreRoom {
 
     enum Admission: Equatable {
         case admitted
-        /// Until a compaction or earlier writes have ended.
+        /// The write waits until a compaction or earlier writes have ended.
         case waits
         case noSpace(Kind)
     }
 
     private(set) var quota = Space(kind: .quota)
-    /// For one of the two copies that the store's share of the memory has room for.
+    /// The limit for one copy of the state. The store's share of the memory has room for two.
     private(set) var memory = Space(kind: .memory)
     private(set) var disk = Space(kind: .disk)
-    /// The least that a space has left.
+    /// The free room of the space that has the least.
     private var free = Space.unlimited
-    /// What the admitted writes that wait for the log need.
+    /// The room needed by admitted writes that still wait for the log.
     var inFlight = 0
 
     subscript(kind: Kind) -> Space {
@@ -94,11 +96,12 @@ struct StoreRoom {
         return admission
     }
 
-    /// The space whose history is to be compacted now.
+    /// The space whose history should be compacted now.
     ///
     /// - Parameters:
-    ///   - need: of the first write that waits; nil if none does.
-    ///   - knowsQuota: whether the quota is the cluster's. That of a follower may be lower until it has learned the leader's.
+    ///   - need: the room that the first waiting write needs; nil if none waits.
+    ///   - knowsQuota: whether the quota is the cluster's. That of a follower may be lower until it has learned the
+    ///     leader's.
     @inline(__always)
     func crowded(for need: Int?, knowsQuota: Bool) -> Space? {
         func isCrowded(_ space: Space) -> Bool {
@@ -110,7 +113,8 @@ struct StoreRoom {
 }
 
 extension StoreRoom {
-    /// - Parameter compactsKeys: whether the history of the users' keys gives way. That of the registries always does: no client can compact it.
+    /// - Parameter compactsKeys: whether the history of the users' keys may be compacted to make room. That of the
+    ///   registries always may, because no client can compact it.
     mutating func measure(
         _ state: CoordinationState, quotaBytes: Int?, memoryBytes: Int, diskBytes: Int?, requestBytesMax: Int,
         compactsKeys: Bool
@@ -136,7 +140,8 @@ extension StoreRoom {
         quota.reserve += requestBytesMax
         let (total, store) = (counted.total, counted.store)
         var memory = space(.memory, memoryBytes / 2, used: total, store.history, store.registryHistory)
-        // A deletion is never rejected. If one of all keys needs more than the second copy, that counts instead.
+        // A deletion is never rejected, so its memory must be available. If deleting all keys needs more than the
+        // second copy, reserve that instead.
         memory.live += max(store.deletion - memory.live, 0) / 2
         // A snapshot is smaller than its state in memory.
         set(

@@ -1,7 +1,7 @@
 internal import Coordination
 internal import MVCC
 
-/// About what a write adds to the store, before it is applied.
+/// Estimates how much a write adds to the store, before it is applied.
 enum WriteSize {
     /// Bytes that a put counts in addition to its key and value, as in etcd.
     static let putOverheadBytes = 256
@@ -9,7 +9,7 @@ enum WriteSize {
     /// For each message of a topic, each step of a change of names, and the lease of a key.
     private static let itemBytes = 64
 
-    /// The bytes that a put adds which keeps the value of this key.
+    /// Returns the bytes that a put adds if it keeps the current value of this key.
     typealias KeptBytes = ([UInt8]) -> Int
 
     /// - Parameter encoded: the length of the command.

@@ -21,7 +21,7 @@ final class InspectService: Service {
 
     var routes: [Route] {
         [
-            // At once: operators need the overview most when memory is short.
+            // The overview does not wait for memory, because operators need it most when memory is short.
             .returning(.inspectCluster, overview),
             list(.inspectKeys) { listings, request, _ in
                 request.deleted ? listings.deletedKeys(request) : listings.keys(request)
@@ -87,7 +87,7 @@ final class InspectService: Service {
     private func locks(_ listings: Listings, _ request: InspectRequest, _ call: Call) throws(RequestError)
         -> LockListing
     {
-        // An empty list would say that the lock is free.
+        // Reject a lock that the user may not read, because an empty list would suggest that it is free.
         if request.exact, FencedLockQueue(request.name).map({ listings.mayRead($0.range) }) != true {
             #if Mutations
                 if hasMutation(.unreadableLockLooksFree) { return listings.locks(request) }
@@ -113,7 +113,7 @@ final class InspectService: Service {
     }
 
     func everySecond() {
-        // A mirror has its copy beside this state, so it finds nothing.
+        // A mirror keeps its copy outside this state, so it finds no stalls.
         let (state, now) = (member.node.state, member.node.clusterTime(at: member.loop.now))
         member.stalls.advance(on: state, at: now)
     }

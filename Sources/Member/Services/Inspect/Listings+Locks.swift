@@ -133,7 +133,7 @@ extension Listings {
         return lock
     }
 
-    /// They are in no queue, but etcd's clients wait for them.
+    /// Keys below a lock's name that are not queue entries. etcd's clients wait for them nevertheless.
     private func otherKeys(below queue: EtcdLockQueue) -> [ListedLockEntry] {
         let keys = (try? view.range(RangeQuery(queue.range, limit: Int64(Self.entriesMax))))?.keyValues ?? []
         return keys.filter { EtcdLockQueue(key: $0.key, of: $0.lease) != queue && StandIn(key: $0.key) == nil }.map {
@@ -147,7 +147,7 @@ extension Listings {
 }
 
 extension InspectRequest {
-    /// A list has Holdfast's own locks only if it asks for their prefix.
+    /// The prefix of Holdfast's internal locks, which a list omits unless it asks for that prefix.
     fileprivate var hiddenLocks: [UInt8]? {
         name.starts(with: FencedLockQueue.internalPrefix) ? nil : FencedLockQueue.internalPrefix
     }

@@ -37,7 +37,7 @@ extension Listings {
                 rest = range.overlap(.from(keys[keys.count - 1] + [0]))
                 continue
             }
-            // The keys behind it are read again.
+            // The keys after this one are read again, so they do not count yet.
             searched -= keys.count - 1 - (keys.firstIndex(of: key) ?? 0)
             let folder = Array(key.dropLast(Self.idBytes + 1))
             if let queue = queue(listedAt: folder) { listing.queues.append(queue) }

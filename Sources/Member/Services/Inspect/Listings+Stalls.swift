@@ -12,7 +12,7 @@ extension Listings {
     private static let notesMax = 5
     private static let second: UInt64 = 1_000_000_000
 
-    /// Those that the user may read, and that still exist.
+    /// The findings for the deadlocks and stalls that the user may read, and that still exist.
     @_optimize(none)
     func findings(of deadlocks: [Deadlock], _ stalls: [Stall], unixNanoseconds: UInt64) -> [Finding] {
         let unixSeconds = unixNanoseconds / Self.second
@@ -129,7 +129,7 @@ extension Listings {
         if status.next.isAfterGap {
             return (text + "Its next message was deleted, so \(process) cannot continue.", [resume])
         }
-        // In a batch, or behind the messages of other partitions, a later message may be the one that fails.
+        // In a batch, or after messages of other partitions, the message that fails may be a later one.
         let offset = status.next.offset
         let skip = NameText.resetting(consumer, of: topic, ["--to", "\(offset + 1)"])
         var remedies = [Remedy("If its log shows that offset \(offset) fails, to skip it", skip)]

@@ -10,7 +10,7 @@ struct Listings {
     /// A page of keys ends early when its keys have this many bytes.
     static let keyBytesMax = 256 << 10
     static let valueStartBytes = 120
-    /// The page decodes the records of the registry journal.
+    /// How many bytes of a record of the registry journal are listed. The web page needs them to decode the record.
     static let journalRecordBytes = 1_024
     /// The most leases or groups that one page examines, whether the user may read them or not.
     static let examinedMax = 1_000

@@ -2,7 +2,7 @@ internal import Coordination
 internal import LinuxSystem
 internal import MVCC
 
-/// Users' names in texts for people, and in the commands that they paste into a shell.
+/// Formats names that users have chosen, for messages and for commands that can be pasted into a shell.
 enum NameText {
     /// The text goes into logs and terminals, so it has no control characters.
     static func label(_ bytes: [UInt8]) -> String {
@@ -13,7 +13,7 @@ enum NameText {
         return scalars.joined()
     }
 
-    /// For a sentence: in quotes, unless it is a plain word.
+    /// The name for use in a sentence: in quotes, unless it is a plain word.
     static func shown(_ name: [UInt8]) -> String {
         let text = label(name)
         return ShellWord.quoted(text) == text ? text : "\"\(text)\""
@@ -29,7 +29,7 @@ enum NameText {
         return "$'\(parts.joined())'"
     }
 
-    /// Nil unless each character is shown as it is.
+    /// The name as text; nil if it has a character that would not be displayed as it is.
     private static func visible(_ name: [UInt8]) -> String? {
         let letters: [Unicode.GeneralCategory] = [.uppercaseLetter, .lowercaseLetter, .otherLetter, .decimalNumber]
         guard let text = String(validating: name, as: UTF8.self) else { return nil }

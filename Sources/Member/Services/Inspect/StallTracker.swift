@@ -10,12 +10,12 @@ struct Stall {
     var work: PendingWork
     /// The cluster time at which this member first saw it wait.
     var since: UInt64
-    /// False for what healthy clusters have too: a long job, and a consumer that runs only now and then.
+    /// False for stalls that healthy clusters have too: a long job, and a consumer that runs only now and then.
     var isWarning: Bool
-    /// How often a process has begun with a consumer since then.
+    /// How often a process has started the consumer since then.
     var starts = 0
 
-    /// A kind of `ClusterHealth.Problem`.
+    /// The kind of `ClusterHealth.Problem` that the stall is.
     var kind: String {
         switch work {
         case .handover: "handover"
@@ -25,18 +25,21 @@ struct Stall {
     }
 }
 
-/// Finds stalls. The state has no times of handovers, commits or breaks, so each member searches a part of it once a second, and compares.
+/// Finds stalls. The state does not record the times of handovers, commits or breaks. So each member scans a part of
+/// the state once a second, and compares it with its last scan.
 ///
 /// Times are cluster time, which stands still in an outage. So an outage makes no work look stuck.
 struct StallTracker {
-    /// For each source and second.
+    /// The maximum number of scan steps for each source and second.
     static let stepsMax = 250
     /// For each source: the waiting work that is followed, and the warnings and the notes that are kept.
     private static let followedMax = 10_000
     private static let keptMax = 250
-    /// A consumer fails at each start after so many starts at one offset. A deployment or a cron job causes one or two.
+    /// After this many starts at one offset, a consumer counts as failing at each start. A deployment or a cron job
+    /// causes only one or two.
     private static let startsMin = 3
-    /// It counts as stopped after this time without a start. Kubernetes pauses for up to five minutes.
+    /// A failing consumer counts as stopped after this time without a start. Kubernetes pauses for up to five minutes
+    /// between restarts.
     private static let startPauseMax = 600 * second
     private static let second: UInt64 = 1_000_000_000
 
@@ -77,7 +80,7 @@ struct StallTracker {
     /// - Parameter milliseconds: for how long work may wait; 0 for any time.
     init(after milliseconds: Int) { limit = UInt64(milliseconds) * 1_000_000 }
 
-    /// Those of the last complete passes, warnings first. Some may have advanced since.
+    /// The stalls found by the last complete passes, warnings first. Some may have advanced since.
     var stalls: [Stall] { searches.flatMap(\.complete.warnings) + searches.flatMap(\.complete.notes) }
 
     mutating func advance(on state: CoordinationState, at now: UInt64, steps: Int = stepsMax) {
@@ -125,7 +128,8 @@ struct StallTracker {
     private static func stall(
         of work: PendingWork, _ status: PendingWork.Status, _ sighting: Sighting, at now: UInt64, limit: UInt64
     ) -> Stall? {
-        // A partition of a group passes the messages of the others after as many seconds as there are partitions.
+        // A partition of a consumer group commits past the messages of the others only after as many seconds as there
+        // are partitions.
         let limit = limit + UInt64(status.share?.partitions ?? 0) * second
         func age(_ time: UInt64) -> UInt64 { now - min(time, now) }
         guard age(sighting.since) >= limit else { return nil }

@@ -6,10 +6,11 @@ internal import MVCC
 internal import Reactor
 internal import Replica
 
-/// Admits transactions by their steps of the `EntryBudget`.
+/// Admits transactions by their cost in steps of the `EntryBudget`.
 ///
-/// One that exceeds the budget is rejected. Those of one user also share one budget while they are in the log, and further ones wait here.
-/// Otherwise a put would wait for all of them. Without authentication, all clients are one user.
+/// A transaction that exceeds the budget is rejected. The transactions of one user also share one budget while they are
+/// in the log, and further ones wait here. Otherwise a simple put would wait for all of them. Without authentication,
+/// all clients count as one user.
 final class CostlyWrites {
     typealias Proposal = (Command) throws(RequestError) -> Void
 
@@ -32,9 +33,9 @@ final class CostlyWrites {
         let user: UserName?
         var waiting: ArraySlice<RequestID> = []
         var proposed: ArraySlice<RequestID> = []
-        /// Of the proposed ones.
+        /// The steps of the writes that are proposed.
         var steps = 0
-        /// Nothing is proposed before, because cancelled writes may still be applied.
+        /// No write is proposed before this time, because cancelled writes may still be applied.
         var resumes: Instant?
 
         func hasRoom(for more: Int) -> Bool { resumes == nil && (steps == 0 || steps + more <= EntryBudget.steps) }
@@ -73,11 +74,11 @@ final class CostlyWrites {
 
     private func steps(of command: Command, _ call: Call) throws(RequestError) -> Int {
         if let steps = member.node.state.steps(of: command) { return steps }
-        // The log returns the stored result.
+        // A retry is not rejected, because the log returns its stored result.
         guard try !member.isRetry(call) else { return EntryBudget.steps }
         switch command {
         case .transaction(let transaction), .registry(_, let transaction?):
-            // The error shows how many keys a range has.
+            // Check the permission first, because the error reveals how many keys a range has.
             try member.requireReadable(transaction, call)
         default: break
         }

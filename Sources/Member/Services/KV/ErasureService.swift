@@ -12,7 +12,7 @@ internal import Replica
 final class ErasureService: Service {
     private struct Waiter {
         let call: Call
-        /// Nil for `Wait`, which returns within a second in any case.
+        /// The result of a physical compaction. Nil for a call of `Wait`, which returns within a second in any case.
         let compaction: Outcome?
     }
 
@@ -73,7 +73,8 @@ final class ErasureService: Service {
         for waiter in take() { respond(to: waiter) }
     }
 
-    /// A compaction waits for as long as entries are applied.
+    /// Ends the calls of `Wait`. A physical compaction keeps waiting for as long as the member makes progress in
+    /// applying entries.
     func everySecond() {
         for waiter in take(where: { $0.compaction == nil }) { respond(to: waiter) }
         let (index, now) = (member.node.state.appliedIndex, member.loop.now)
@@ -81,7 +82,7 @@ final class ErasureService: Service {
         if now >= progress.since + member.requestTimeout { endStreams(RequestError(.timeout, outcome: .unknown)) }
     }
 
-    /// The compaction was applied, so the error must not deny that.
+    /// The compaction was applied, so the error must not report it as not applied.
     func endStreams(_ error: RequestError) {
         for waiter in take() {
             waiter.call.fail(waiter.compaction == nil ? error : RequestError(.timeout, outcome: .unknown))

@@ -107,7 +107,7 @@ final class KVService: Service {
         #if Mutations
             if hasMutation(.readOnlyTransactionSkipsReadIndex) { return try respond(transaction, call) }
         #endif
-        // No log entry will check the tokens.
+        // A transaction that only reads has no log entry that would check the fencing tokens.
         let fences = try member.fences(of: call)
         if transaction.isSerializable, fences.isEmpty { return try respond(transaction, call) }
         member.read(call) { [unowned self] () throws(RequestError) in
@@ -238,7 +238,8 @@ final class KVService: Service {
         if !longReads.isEmpty { member.loop.requestTurn() }
     }
 
-    /// Each long read keeps its view, and with it what compactions have deleted since.
+    /// Ends the long reads if memory is critical. Each keeps its view of the store in memory, including what
+    /// compactions have deleted since.
     func everySecond() {
         guard member.memory.isCritical else { return }
         let ended = longReads

@@ -1,9 +1,10 @@
 internal import Coordination
 internal import MVCC
 
-/// The token with which each lease was granted or last renewed at this member, and its login.
+/// The auth token with which each lease was granted or last renewed at this member, and its login.
 ///
-/// Some clients make a call for each renewal. With this, their leases outlast a new password, like those of an open stream.
+/// Some clients make a separate call for each renewal. With this table their leases survive a password change, like
+/// those of an open stream.
 struct LeaseRenewers {
     private var renewers: [LeaseID: (token: [UInt8], login: Principal)] = [:]
     private var tokens: Set<[UInt8]> = []

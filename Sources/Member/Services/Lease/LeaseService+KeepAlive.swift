@@ -69,10 +69,10 @@ extension LeaseService {
         }
     }
 
-    /// A user who is added again under the same name is another one.
+    /// A user who is added again under the same name counts as a different user.
     func endCallsWithoutPermission(in auth: AuthStore) { forgetLogins(where: auth.hasLifeEnded) }
 
-    /// Their renewals need a valid token again.
+    /// Forgets these logins, so that their renewals need a valid auth token again.
     func forgetLogins(where isGone: (Principal) -> Bool) {
         keepAlives.forgetLogins(where: isGone)
         renewers.forgetLogins(where: isGone)
@@ -96,7 +96,7 @@ extension LeaseService {
 
     func endStreams(_ error: RequestError) {
         var error = error
-        // A renewal may be on its way to the leader.
+        // A renewal may be in flight to the leader.
         error.outcome = .unknown
         for stream in keepAlives.ordered { endKeepAlive(stream, error) }
     }
@@ -118,12 +118,15 @@ extension LeaseService {
         guard member.node.leads(at: applied), let batch = keepAlives.renewals.underway,
             batch.allSatisfy({ stream, lease in renewalError(lease, on: stream) == nil })
         else { return readBeforeRenewals(outcome: .notApplied) }
-        // A read would make the renewal up to three times as slow, which costs locks while the leader's network is slow.
+        // Propose without a read first: a read would make the renewal up to three times as slow, and clients would lose
+        // locks while the leader's network is slow.
         submit(batch.leases, checkedAt: applied)
     }
 
-    /// The entry has no user and no tokens, so only this member checks them. It may be behind, and not even know of the first user.
-    /// - Parameter outcome: of the batch, if the read fails.
+    /// Makes a linearizable read before checking the renewals. Their log entry has no user and no tokens, so only this
+    /// member checks them, and it may be behind and not even know the first user.
+    ///
+    /// - Parameter outcome: the outcome that the batch reports if the read fails.
     private func readBeforeRenewals(outcome: RequestError.Outcome) {
         member.submit(.read, deadline: keepAlives.renewals.underway?.deadline, usesReserve: true) {
             [unowned self] reply in
@@ -166,7 +169,8 @@ extension LeaseService {
         var hasReply = false
     }
 
-    /// A batch on its way to the leader is lost if their connection closes, and all later renewals would wait for its timeout.
+    /// Proposes the batch again until there is a result. A batch in flight to the leader is lost if the connection
+    /// closes, and all later renewals would wait for its timeout.
     private func submitAgain(_ write: Request.Operation, of attempt: Attempt, until deadline: Instant) {
         member.loop.schedule(at: member.loop.now + .milliseconds(400)) { [unowned self] in
             guard !attempt.hasReply, member.loop.now < deadline else { return }
@@ -174,7 +178,7 @@ extension LeaseService {
                 if hasMutation(.lostRenewalsWait) { return }
             #endif
             member.submit(write, deadline: deadline, usesReserve: true) { [unowned self] reply in
-                // After an error the first one may still be applied.
+                // Ignore an error of this copy, because the first proposal may still be applied.
                 if case .applied = reply, !exchange(&attempt.hasReply, with: true) { completed(reply) }
             }
             member.loop.requestTurn()

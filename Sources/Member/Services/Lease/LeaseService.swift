@@ -93,7 +93,8 @@ final class LeaseService: Service {
         try member.propose(envelope.nested, call, .response)
     }
 
-    /// A token that still renews a lease after a new password may also revoke it. Otherwise its locks would stay for a TTL.
+    /// Lets an auth token that still renews a lease after a password change also revoke it. Otherwise the lease's locks
+    /// would stay for a TTL.
     ///
     /// The entry is rejected if this member has missed a change of the user.
     private func renewerWithoutLogin(of lease: LeaseID, _ call: Call) -> Principal? {
@@ -193,7 +194,7 @@ struct KeepAliveStreams {
         streams.isEmpty ? nil : streams[call.requestID]
     }
 
-    /// Their streams need a valid token again.
+    /// Forgets these logins, so that their streams need a valid auth token again.
     func forgetLogins(where isGone: (Principal) -> Bool) {
         for stream in streams.values where stream.login.map(isGone) == true { stream.login = nil }
     }

@@ -1,17 +1,18 @@
 internal import Coordination
 internal import MVCC
 
-/// The leases that each user was granted at this member. Every user may grant leases, so one must not be able to fill the store with them.
+/// The leases that each user was granted at this member. Every user may grant leases, so one must not be able to fill
+/// the store with them.
 ///
-/// The replicated state does not know whose a lease is, so a member that restarts counts from zero.
+/// The replicated state does not record the user of a lease, so a member that restarts counts from zero.
 struct LeaseShares {
     private var granted: [UserName: [LeaseID]] = [:]
     private var count = 0
-    /// How many were left when those that had ended were last forgotten.
+    /// The number of leases that remained after the last sweep for ended ones.
     private var countAtSweep = 0
     private var mayHaveEnded = false
 
-    /// Notes the lease, unless its user has its share of `limit` leases.
+    /// Records the lease, unless its user already has its share of `limit` leases.
     mutating func admit(_ lease: LeaseID, of user: UserName, among leases: LeaseTable, limit: Int) -> Bool {
         func fits() -> Bool { FairShare.admits(1, own: granted[user]?.count ?? 0, total: leases.count, limit: limit) }
         if count > 2 * countAtSweep + 1_024 || mayHaveEnded && !fits() { sweep(leases) }
@@ -21,7 +22,7 @@ struct LeaseShares {
         return true
     }
 
-    /// Limits how often refusals cost a sweep.
+    /// Allows another sweep, so that rejections cause at most one each second.
     mutating func everySecond() { mayHaveEnded = true }
 
     private mutating func sweep(_ leases: LeaseTable) {

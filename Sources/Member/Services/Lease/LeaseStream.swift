@@ -10,7 +10,8 @@ final class LeaseStream {
     let id: RequestID
     /// The fencing tokens of the call, on which each renewal depends.
     let fences: [Fence]
-    /// Set by the first renewal with a valid token. The stream then outlives that token and its password, but not its user.
+    /// Set by the first renewal with a valid auth token. The stream then outlives that token and its password, but not
+    /// its user.
     var login: Principal?
     /// How many keepalives have no response yet.
     private var waiting = 0

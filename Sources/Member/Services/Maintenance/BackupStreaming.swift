@@ -12,7 +12,8 @@ internal import Synchronization
 ///
 /// A thread builds the messages, at most two jobs ahead of the client. The loop only passes them on.
 public final class BackupStreaming: ResponseStream {
-    /// The steps of the writer in one job. They limit what the loop sends in one turn, and how long other backups wait for the thread.
+    /// The number of writer steps in one job. It limits what the loop sends in one turn, and how long other backups
+    /// wait for the thread.
     static let stepsPerJob = 8
 
     private let builder: BackupBuilder

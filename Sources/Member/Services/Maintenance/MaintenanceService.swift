@@ -160,7 +160,8 @@ extension MaintenanceService {
     /// Metadata with the value 1: send this member's state without a proof that it is current.
     private static let rescueField = Array("holdfast-rescue".utf8)
 
-    /// Each backup holds a view of the store, so writes need additional memory while it is sent.
+    /// The maximum number of backups that are sent at a time. Each holds a view of the store, so writes need additional
+    /// memory meanwhile.
     static let backupsMax = 4
 }
 
@@ -186,7 +187,7 @@ extension MaintenanceService {
         member.loop.requestTurn()
     }
 
-    /// Each holds a view of the store.
+    /// The maximum number of hashes that are computed at a time. Each holds a view of the store.
     private static let hashingsMax = 64
     private static let hashBytesPerTurn = 1 << 20
 

@@ -1,6 +1,7 @@
 public import MVCC
 
-/// The sizes for the status and the metrics. etcd never reports 0 for them, so its clients and alerts divide by them.
+/// The sizes for the status and the metrics. They are never 0, because etcd never reports 0, and its clients and alerts
+/// divide by them.
 extension StoreQuota {
     public func reportedBytes(of view: StoreView) -> Int { max(bytes(of: view), 1) }
 

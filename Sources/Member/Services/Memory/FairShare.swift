@@ -1,9 +1,10 @@
 internal import Coordination
 
-/// Counts what each user has in a table with a limit.
+/// Counts each user's usage of a table with a limit.
 ///
-/// A user gets more only while that user has less than twice the free room. So one user can take two thirds of a table, a second one two thirds of
-/// the rest, and there is always room for one who has little. Without authentication there is one user, who may take all.
+/// A user gets more only while its usage is less than twice the free room. So one user can take two thirds of a table,
+/// and a second one two thirds of the rest, and there is always room for a user who has little. Without authentication
+/// there is one user, who may take all.
 struct FairShare {
     let limit: Int
     private(set) var total = 0

@@ -52,13 +52,14 @@ final class LargeResponses {
     private static let checksPerTurn = 64
     /// How long a response keeps an old state while memory is critical.
     private static let patience: Duration = .seconds(5)
-    /// How long it waits for memory that no other response holds. The client must get the error within its usual timeout, to ask for less.
+    /// How long a response waits for memory that no other response holds. It is short, so that the client gets the
+    /// error within its usual timeout and can ask for less.
     private static let patienceAlone: Duration = .seconds(2)
 
     private unowned let member: ServiceHost
     private var byCall: [RequestID: Response] = [:]
     private var lines: [UInt32: Line] = [:]
-    /// Each line is in one of these two.
+    /// Each line is in exactly one of these two queues.
     private var working = Queue<Line>()
     private var blocked = Queue<Line>()
     private var waitingForMemory = 0
@@ -79,7 +80,7 @@ final class LargeResponses {
         let shared = share(&parts)
         let response = Response(ResponseEncoder(parts, shared), call, appliedAt, replay, at: member.loop.now)
         byCall[call.requestID] = response
-        // Most are complete after one step.
+        // Most responses are complete after one step.
         let progress = lines[call.connectionNumber] == nil ? step(response) : .blocked
         guard progress != .done else { return }
         response.held = Reservation(for: .requests, in: call.account)
@@ -182,7 +183,8 @@ final class LargeResponses {
             return .done
         }
         let isNext = response.call.hasRoom(forResponseOf: size)
-        // A client that may not read this one either leaves half of the share of responses to others.
+        // A client that has stalled lately may not read this response either. So it must leave half of the memory for
+        // responses to others.
         let room =
             response.call.hasStalledLately
             ? (member.memory.growth(of: .responses) - member.memory.taken[.responses]) / 2
@@ -206,7 +208,7 @@ final class LargeResponses {
             let code: StatusCode = errorClass == .retry ? .unavailable : .resourceExhausted
             return response.call.fail(RequestError(code, "holdfast: \(reason)", errorClass))
         }
-        // Clients know two outcomes, and only this one keeps them from sending the write again without a request ID.
+        // Clients know two outcomes, and only `unknown` keeps them from sending the write again without a request ID.
         var error = RequestError(
             .resourceExhausted, "holdfast: the write was applied at revision \(revision.number), but \(reason)",
             outcome: .unknown)

@@ -2,7 +2,7 @@
     internal import Mutations
 #endif
 
-/// What clients take memory for. Each use has a share of the room, so that none can keep the others out.
+/// The purposes for which clients take memory. Each has a share of the room, so that none can starve the others.
 public enum MemoryUse: String, CaseIterable, Sendable {
     /// What stays until a client ends it: open calls, watchers and web pages.
     case calls
@@ -46,18 +46,18 @@ public struct MemoryAmounts: Equatable, Sendable {
 
 /// The memory of one connection in the ``MemoryLedger``. It exists as long as one of its reservations does.
 public final class MemoryAccount {
-    /// An account can take this much for each use even if there is no room, so that small calls go on.
+    /// An account can take this much for each use even if there is no room, so that small calls still work.
     public static let bytesAlways = 64 << 10
 
     public let ledger: MemoryLedger
     public fileprivate(set) var taken = MemoryAmounts()
-    /// For the log: the client's address, or what else has the account.
+    /// Describes the owner for the log: the client's address, or the part of the member that has the account.
     public let owner: () -> String
-    /// Makes the owner give up all its reservations; nil if it cannot.
+    /// Makes the owner release all its reservations; nil if it cannot.
     public var close: (() -> Void)?
-    /// Its reservations are about to return, so it is not closed again.
+    /// Whether the account was closed. Its reservations are about to be released, so it is not closed again.
     public var isClosed = false
-    /// What closing frees beside the reservations.
+    /// The memory that closing frees in addition to the reservations.
     let deposit: Int
     let number: UInt64
 
@@ -78,7 +78,7 @@ public final class Reservation {
     public let account: MemoryAccount
     private let use: MemoryUse
 
-    /// Setting it never fails: that is for memory which is taken already.
+    /// Setting this never fails. Use it for memory that is already allocated.
     public var bytes = 0 {
         didSet { if bytes != oldValue { count(bytes &- oldValue) } }
     }

@@ -6,12 +6,14 @@ public import Coordination
 public import Determinism
 internal import MVCC
 
-/// The memory of a member's clients. Each connection has a ``MemoryAccount``, from which each of its buffers takes a ``Reservation``.
+/// Accounts for the memory of a member's clients. Each connection has a ``MemoryAccount``, from which each of its
+/// buffers takes a ``Reservation``.
 ///
-/// The *room* is the clients' own part of the limit, or what the program and the store leave of theirs. A use gets more only while it has less than
-/// two thirds of what the other uses leave. What finds no room waits or is refused. If the room stays overdrawn, the largest accounts are closed.
+/// The *room* is the clients' own part of the limit, or the unused parts of the program and the store if those are
+/// larger. A use gets more only while it has less than two thirds of what the other uses leave. A request that finds no
+/// room waits or is rejected. If the room stays overdrawn, the largest accounts are closed.
 ///
-/// What the rest of the process takes is measured, so memory that no reservation counts lessens the room too.
+/// The memory of the rest of the process is measured, so memory that no reservation counts reduces the room too.
 public final class MemoryLedger {
     /// Responses and requests up to this size never wait for memory.
     public static let smallBytes = 4 << 10
@@ -28,11 +30,11 @@ public final class MemoryLedger {
     private var connections = 0
     /// The most that clients have had since free memory was last returned to the kernel. The process keeps that much for them.
     private var peak = 0
-    /// What the process has beside that.
+    /// The memory of the process apart from that peak.
     private var rest = 0
-    /// The bytes of reservations since the last measurement.
+    /// The bytes that were reserved since the last measurement.
     private var grown = 0
-    /// The least that the process has had beside its state and clients since free memory was last returned to the kernel.
+    /// The lowest memory use apart from the state and the clients, since free memory was last returned to the kernel.
     private var leastOverhead = 0
     private var overdrawnSince: Instant?
     private var accounts: [UInt64: Unmanaged<MemoryAccount>] = [:]
@@ -46,7 +48,8 @@ public final class MemoryLedger {
     public var limit: Int { parts.limit }
     public var storeBytesMax: Int { parts.store }
 
-    /// Whether a copy of the state fits beside the two of a member that installs a snapshot of a full store.
+    /// Whether a further copy of the state fits, in addition to the two that a member holds while it installs a
+    /// snapshot of a full store.
     public var hasRoomForThreeStores: Bool { 2 * state.total <= parts.store / 2 }
 
     // MARK: Accounts
@@ -70,7 +73,7 @@ public final class MemoryLedger {
 
     // MARK: Measuring
 
-    /// Whether so much has changed that the next measurement must not wait for its time.
+    /// Whether reservations have grown so much that the next measurement should be made early.
     public var wantsMeasurement: Bool { grown > 2 << 20 }
 
     /// The memory of the connections themselves.
@@ -85,7 +88,7 @@ public final class MemoryLedger {
 
     private func divide() {
         rest = max(resident - peak, parts.program + state.total)
-        // Deletions are never rejected, so what they would need is not lent.
+        // Deletions are never rejected, so the memory that they would need is not lent to clients.
         room = max(parts.clients, parts.program + parts.store - rest - deposits - state.store.deletion)
     }
 
@@ -94,7 +97,7 @@ public final class MemoryLedger {
     /// Whether the allocator probably holds so much free memory that returning it is worth the time.
     public var wantsTrim: Bool { isHigh && overhead > leastOverhead + limit / 32 }
 
-    /// Whether it is worth the time now and then anyway: memory that no count has may have been freed.
+    /// Whether memory use is high enough for an occasional trim anyway, because uncounted memory may have been freed.
     public var isHigh: Bool { resident + state.store.deletion > limit / 100 * 60 }
 
     public func trimmed(to resident: Int) {
@@ -105,7 +108,8 @@ public final class MemoryLedger {
 
     private var used: Int { rest &+ deposits &+ taken.total }
 
-    /// Whether new connections are refused, and calls end that keep an old state of the store.
+    /// Whether memory is so short that new connections are rejected, and calls that keep an old state of the store are
+    /// ended.
     public var isCritical: Bool { used >= parts.critical }
 
     // MARK: Room
@@ -117,7 +121,8 @@ public final class MemoryLedger {
         return max((taken[use] &- own) / 2 < free ? free : 0, least(for: use) &- taken[use] &+ own)
     }
 
-    /// Requests cannot wait, and end by themselves. So they do not fail for an overdraft of the other uses.
+    /// The minimum room of a use. Requests cannot wait and soon end by themselves, so they do not fail because other
+    /// uses have overdrawn the room.
     @inline(__always)
     private func least(for use: MemoryUse) -> Int { use == .requests ? parts.clients : 0 }
 
@@ -137,10 +142,12 @@ public final class MemoryLedger {
 
     // MARK: Closing
 
-    /// Open calls last until their clients end them. So those that have all of their share would keep the calls of others out for ever.
+    /// Open calls that fill their whole share count as an overdraft too. They last until their clients end them, and
+    /// would keep other clients' calls out forever.
     private var isOverdrawn: Bool { taken.total >= room || growth(of: .calls) < Self.smallBytes }
 
-    /// What counts of an account when the largest are closed. While there is room left, that is only the use that takes the most.
+    /// The size of an account when the largest ones are chosen for closing. While there is room left, only the use that
+    /// takes the most counts.
     private func size(_ amounts: MemoryAmounts) -> Int {
         guard taken.total < room, !isCritical else { return amounts.total }
         return MemoryUse.allCases.max { taken[$0] < taken[$1] }.map { amounts[$0] } ?? 0
@@ -153,9 +160,10 @@ public final class MemoryLedger {
         #if Mutations
             if hasLasted, hasMutation(.overdraftLasts) { hasLasted = false }
         #endif
-        // An eighth becomes free, so that those who have waited find some.
+        // Free an eighth of the room, so that the calls that have waited find some.
         var overdraft = hasLasted ? size(taken) - min(size(taken), room) / 8 * 7 : 0
-        // Connections count too here, and only the clients' own part is safe.
+        // When memory is critical, the connections themselves count too, and only the clients' own part of the limit is
+        // safe from closing.
         var excess = isCritical ? min(used - parts.program - parts.store, taken.total + deposits - parts.clients) : 0
         guard overdraft > 0 || excess > 0 else { return [] }
         func rank(_ account: MemoryAccount) -> (Int, Int, UInt64) {
@@ -179,7 +187,7 @@ public final class MemoryLedger {
         isOverdrawn && allAccounts.contains { !$0.isClosed && $0.close != nil && size($0.taken) > 0 }
     }
 
-    /// What does not add up; nil if everything does.
+    /// Describes an inconsistency in the accounts; nil if they add up.
     package var imbalance: String? {
         if parts.program + parts.store + parts.log + parts.clients > limit { return "the parts exceed the limit" }
         var sum = MemoryAmounts()

@@ -25,6 +25,6 @@ public struct MemoryParts: Sendable {
     /// For all peers together.
     public var messagesToPeers: Int { log / 5 * 2 }
 
-    /// From here on the process is too close to its limit to wait for clients.
+    /// Above this usage the process is too close to its limit to wait for clients.
     var critical: Int { limit / 100 * 90 }
 }

@@ -39,7 +39,7 @@ struct ResponseParts {
         }
     }
 
-    /// Makes deferred keys give up their own state, as far as they can be read from this one.
+    /// Makes deferred keys release their own view of the store, as far as they can be read from this one.
     mutating func detach(for view: StoreView) -> Bool {
         var hasDeferred = false
         for place in parts.indices {
@@ -107,7 +107,7 @@ struct ResponseParts {
     }
 }
 
-/// One state of the store for all responses that wait. It moves on with the store until a compaction.
+/// One view of the store that all waiting responses share. It advances with the store until a compaction.
 final class SharedView {
     var view: StoreView
 

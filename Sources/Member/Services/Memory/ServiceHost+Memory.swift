@@ -8,7 +8,7 @@ internal import Replica
 
 /// Connects the services with the ``MemoryLedger``.
 extension ServiceHost {
-    /// Call this at each tick, and when the ledger ``MemoryLedger/wantsMeasurement``.
+    /// Call this at each tick, and when ``MemoryLedger/wantsMeasurement`` is true.
     ///
     /// - Parameter trim: returns free memory to the kernel.
     public func measureMemory(resident: Int, connections: Int = 0, trim: (MemoryLedger) -> Void = { _ in }) {
@@ -52,7 +52,7 @@ extension RequestError {
 }
 
 extension Call {
-    /// Makes sure that so much memory is reserved until the call has ended.
+    /// Makes sure that this much memory is reserved until the call has ended.
     @inline(never)
     func hold(_ bytes: Int) throws(RequestError) {
         guard let methodIndex else { return }

@@ -24,7 +24,8 @@ extension ServiceHost {
     private var clientBytesMax: Int { min(ClientRequestLimits.bytesMax / 4, memory.storeBytesMax / 16) }
     private var nameBytesMax: Int { min(ClientRequestLimits.bytesMax / 4 * 3, memory.storeBytesMax / 8) }
 
-    /// Rejects a new named request ID beyond its user's share. Such a record cannot give way to another: its request would be executed again.
+    /// Rejects a new named request ID beyond its user's share. Such a record cannot be evicted for another, because its
+    /// request could then be executed again.
     func checkShare(for id: ClientRequestID, _ call: Call) throws(RequestError) {
         guard case .named = id else { return }
         let table = node.state.operations
@@ -52,7 +53,8 @@ extension ServiceHost {
         submit(.write(command: command.encode()), usesReserve: true) { [unowned self] _ in isEvicting = false }
     }
 
-    /// Only entries about request IDs remove expired ones, and a full table admits none that would. Call this about once a second.
+    /// Proposes the removal of expired request IDs. Only log entries about request IDs remove them, and a full table
+    /// admits no such entry. Call this about once a second.
     func expireRequestIDs() {
         guard node.raft.isLeader,
             node.state.operations.hasExpiredNames(at: node.clusterTime(at: loop.now), behind: 10_000_000_000)

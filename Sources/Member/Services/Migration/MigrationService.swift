@@ -95,7 +95,7 @@ final class MigrationService: Service {
     private static let keyOverheadBytes = 64
 
     private func checkRoom(for command: MigrationCommand) throws(RequestError) {
-        // The quota is for each copy, and the memory for both.
+        // The quota applies to each copy separately, and the memory limit to both together.
         guard case .step(_, _, let step) = command, let copy = newCopy ?? copy else { return }
         // A mirror keeps no history, and must copy everything again after a compaction of the first site.
         let (data, remedy) =
@@ -105,7 +105,8 @@ final class MigrationService: Service {
         let puts = step.versions.lazy.map(\.keyValue).filter { $0.version != 0 }
         let bytes = puts.reduce(0) { $0 + $1.key.count + $1.value.count }
         let (memory, growth) = (member.room.memory, bytes + Self.keyOverheadBytes * puts.count)
-        // The workers of queues may exceed the limits of the first site. The next report compacts the history here.
+        // The workers of queues may exceed the limits at the first site, so allow for that. The history does not count,
+        // because the next report compacts it.
         let isChange = if case .mirror = step { true } else { false }
         let allowance = member.room.quota.reserve + copy.historyBytes
         if bytes > 0, !member.quota.hasRoom(for: isChange ? -allowance : bytes, in: copy) {
@@ -129,7 +130,8 @@ final class MigrationService: Service {
 
     private func addingDetails(of request: MigrationApplyRequest, to command: MigrationCommand) -> MigrationCommand {
         guard case .step(let attempt, let number, .report(var report)) = command else { return command }
-        // The request may have waited, and the sender's clock may be ahead. The earlier time is true in both cases.
+        // The request may have waited, and the sender's clock may be ahead. The earlier of the two times is safe in
+        // both cases.
         let now = Clocks.realtime() / 1_000_000
         let own = now - min(now, UInt64(report.lagMilliseconds))
         report.details = MirrorReport.Details(
@@ -145,17 +147,18 @@ final class MigrationService: Service {
         return .step(attempt: attempt, number: number, .report(report))
     }
 
-    /// Reservations and quarantines of a mirrored cluster end at moments of its cluster time. A mirror has no leases that a jump could end.
+    /// Advances cluster time to that of the mirrored cluster, by which its reservations and quarantines end. A mirror
+    /// has no leases that the jump could end.
     private func advanceClusterTime(toMilliseconds source: UInt64) {
         let node = member.node
         guard node.raft.isLeader, mirror != nil, source <= Self.millisecondsMax else { return }
         let own = node.clusterTime(at: member.loop.now) / 1_000_000
-        // One jump in a turn: the clock does not show an earlier one yet.
+        // Make only one jump in a turn, because the clock does not reflect an earlier one yet.
         guard source > own + 1_000, member.inputs.notices.isEmpty else { return }
         member.enqueue(notice: .stoodStill(for: .milliseconds(source - own)))
     }
 
-    /// The reports may arrive at other members than the leader.
+    /// Advances the time here too, because the reports may arrive at other members than the leader.
     func everySecond() {
         if let source = mirror?.report.details?.sourceMilliseconds { advanceClusterTime(toMilliseconds: source) }
     }
@@ -268,7 +271,7 @@ final class MigrationService: Service {
 }
 
 extension RequestError {
-    /// Clients try another endpoint after this code.
+    /// The error for calls during a migration. Its code makes clients try another endpoint.
     static var closedForMigration: RequestError {
         RequestError(
             .unavailable,

@@ -20,10 +20,10 @@ final class LoadTracker {
     private struct Group {
         var loads = GroupLoads()
         var balancer = LoadBalancer()
-        /// Seconds for which this member has led since the last plan.
+        /// The seconds since the last plan during which this member was the leader.
         var waited = 0
         var isPlanning = false
-        /// Of the reports that clients have sent to this member in this second.
+        /// The size of the reports that clients have sent to this member in this second.
         var bytes = 0
     }
 
@@ -41,7 +41,7 @@ final class LoadTracker {
         self.member = member
         let account = MemoryAccount(in: member.memory, of: "loads of partitions", isConnection: false)
         memory = Reservation(for: .loads, in: account)
-        // Workers report them again.
+        // When memory is short, drop all loads. Workers report them again.
         account.close = { [unowned self] in (groups, memory.bytes, memory.account.isClosed) = ([:], 0, false) }
     }
 
@@ -100,7 +100,8 @@ final class LoadTracker {
         return true
     }
 
-    /// Groups that have loads keep getting them for longer than others.
+    /// Whether there is memory for a group's loads. When memory gets short, new groups are rejected before those that
+    /// already have loads.
     private func hasRoom(for name: [UInt8]) -> Bool {
         member.memory.growth(of: .loads) > (groups[name] == nil ? memory.bytes : 0)
     }

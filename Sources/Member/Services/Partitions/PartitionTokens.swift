@@ -7,13 +7,13 @@ internal import HoldfastAPI
 internal import MVCC
 internal import Protobuf
 
-/// A member of a group learns of its partitions from the table and from its watch. Both give it their fencing tokens as text.
+/// Adds fencing tokens as text to the table and to the watch events from which a worker learns of its partitions.
 enum PartitionTokens {
     static func text(ofPartition number: Int, in group: [UInt8], epoch: Int64) -> String {
         ConditionsText.text("partition", group + "/\(number)".utf8, token: epoch)
     }
 
-    /// The field `fences` of a block. It is empty if the member has none of its partitions.
+    /// The field `fences` of a block. It is empty if the worker has none of its partitions.
     static func texts(of member: Int64, in block: PartitionBlockMessage, of group: [UInt8]) -> [String] {
         guard member != 0, block.owners.contains(member) else { return [] }
         var first = Int(block.first)
@@ -27,7 +27,8 @@ enum PartitionTokens {
 }
 
 extension PartitionFollower {
-    /// The change with this member's tokens in its new value; nil unless it is of a block in which the member has a partition.
+    /// The change with this worker's tokens in its new value; nil unless it changes a block in which the worker has a
+    /// partition.
     func addingTokens(to change: Change) -> Change? {
         guard let group = group(ofBlock: change.current.key),
             let block = try? PartitionBlockMessage(decoding: change.current.value)
@@ -40,7 +41,7 @@ extension PartitionFollower {
 }
 
 extension WatchStream {
-    /// The member of a group for which this watcher follows the table.
+    /// The worker for which this watcher follows the table.
     func partitionFollower(_ watcher: WatchAddress) -> PartitionFollower? {
         follower?.watchID == watcher.number ? follower?.member : nil
     }

@@ -10,7 +10,7 @@ internal import Replica
 /// A read of a partition group.
 struct PartitionRead {
     enum Subject {
-        /// With the fencing tokens of this member.
+        /// The table, with the fencing tokens of this worker.
         case table(member: Int64)
         case plan
         case loads

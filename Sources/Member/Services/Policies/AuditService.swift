@@ -51,7 +51,8 @@ final class AuditService: Service {
         }
     }
 
-    /// The wall clock time of the newest record that these ranges should still have, and lack; 0 if they are complete.
+    /// The wall clock time of the newest record that these ranges should still have but have lost; 0 if they are
+    /// complete.
     private func lostThrough(_ ranges: [AuditRange]) -> UInt64 {
         let now = member.node.clusterTime(at: member.loop.now)
         guard let lost = ranges.filter({ $0.lacksRecords(at: now) }).map(\.lostThrough).max() else { return 0 }
@@ -163,7 +164,7 @@ extension AuditEntry {
 }
 
 extension RequestError {
-    /// Members would stop at an entry with such a name.
+    /// Rejects an invalid name, because members would stop at a log entry with it.
     static func checkPolicyName(_ name: [UInt8]) throws(RequestError) {
         guard name.count > PolicyCommand.nameBytesMax || SystemKeyspace.contains(name) else { return }
         throw RequestError(

@@ -7,7 +7,7 @@ public struct QuotaReport {
     public let quota: Quota
     /// Zero for the quota of a user.
     public let usage: QuotaUsage
-    /// The requests of this member's clients that it has rejected.
+    /// The number of requests of this member's clients that the quota has rejected.
     public let rejected: UInt64
     /// Whether the reader may see its prefix or user.
     public internal(set) var isNamed = true

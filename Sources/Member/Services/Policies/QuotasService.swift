@@ -29,7 +29,8 @@ final class QuotasService: Service {
 
     private unowned let member: ServiceHost
     private var usage: [Quota.Subject: Usage] = [:]
-    /// The rejected requests, by the description of their quota, with which the reason of an entry's error begins.
+    /// The number of rejected requests, by the description of their quota. The reason in an entry's error begins with
+    /// that description.
     private var rejected: [String: UInt64] = [:]
     private var held: [(call: Call, quota: Quota, due: Instant)] = []
     private var released = 0

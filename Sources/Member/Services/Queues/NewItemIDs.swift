@@ -3,7 +3,7 @@ internal import EtcdAPI
 internal import MVCC
 
 extension Command {
-    /// The IDs of the items that it adds to queues, in any branch.
+    /// The IDs of the items that the command adds to queues, in any branch.
     var newItemIDs: Set<[UInt8]> {
         func ids(of operation: MVCC.Operation) -> [[UInt8]] {
             switch operation {
@@ -21,7 +21,7 @@ extension Command {
 }
 
 extension [UInt8] {
-    /// With zeros in place of these IDs, wherever they follow a slash.
+    /// These bytes with zeros in place of the IDs, wherever an ID follows a slash.
     func blanking(_ ids: Set<[UInt8]>) -> [UInt8] {
         var bytes = self
         for end in indices.dropFirst(QueueLayout.idBytes) where self[end - QueueLayout.idBytes] == UInt8(ascii: "/") {

@@ -29,7 +29,7 @@ struct ItemWaits {
 
         /// Oldest first.
         var calls: [RequestID] = []
-        /// The free items for which calls have ended: how many the last time, and when the next ones end.
+        /// For each free item that has woken calls: how many it woke last time, and when it wakes the next ones.
         var announced: [[UInt8]: (calls: Int, until: Instant)] = [:]
         var timer: TimerID?
     }
@@ -39,7 +39,7 @@ struct ItemWaits {
     /// The lines that may have a free item, in the order in which that happened.
     fileprivate var stirred: [Line.Name] = []
     fileprivate var isStirred: Set<Line.Name> = []
-    /// Later changes of keys have not stirred their lines yet.
+    /// The revision up to which changes of keys have been checked for free items.
     fileprivate var seen = Revision.zero
     fileprivate(set) var share = FairShare(limit: countMax)
 
@@ -48,7 +48,7 @@ struct ItemWaits {
     }
 }
 
-/// A free item ends one call at each member. While it stays free, twice as many end each half second,
+/// A free item completes one waiting call at each member. While it stays free, twice as many complete each half second,
 /// because many workers may have failed together.
 extension QueuesService {
     private static let stall = Duration.milliseconds(500)
@@ -179,7 +179,8 @@ extension QueuesService {
         for wait in ordered {
             let queue = StoredQueue(name: wait.line.queue, scope: wait.line.scope, view: member.node.state.view)
             guard queue.ranges.contains(where: { auth.openCallError($0, of: wait.caller) != nil }) else { continue }
-            // The user may still have a part of the queue. The next call finds that out.
+            // Respond without an error: the user may still have permission for a part of the queue, which the next call
+            // finds out.
             var response = WaitForItemResponse()
             response.header = member.header()
             forget(wait.call.requestID)?.call.respond(response.encoded())

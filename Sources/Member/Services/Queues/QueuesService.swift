@@ -14,16 +14,18 @@ internal import Replica
 
 /// holdfast.v1.Queues. A queue is ordinary keys, which clients on etcd and of earlier releases change themselves.
 ///
-/// So each write is a plain transaction that ``StoredQueue`` prepares, and permissions, quotas, alarms and the audit log treat both alike.
-/// A retry may be prepared differently, and gets the first result. So a response follows from that result, never from the transaction.
+/// So each write is a plain transaction that ``StoredQueue`` prepares, and permissions, quotas, alarms and the audit
+/// log treat both alike. A retry may be prepared differently, and gets the first result. So a response is derived from
+/// that result, never from the transaction.
 final class QueuesService: Service {
     unowned let member: ServiceHost
     var waits = ItemWaits()
 
-    /// A member that knows the service also serves it for the other calls of an attempt.
+    /// The feature level that the service needs. At this level every member serves it, including the later calls of an
+    /// attempt.
     private static let level = Feature.oneLock.level
     private static let failedItemsMax = 1_000
-    /// The writes that one call makes before its own.
+    /// The maximum number of extra writes that one call makes before its own.
     private static let stepsMax = 2 * QueueLayout.attemptsTakenBackMax
 
     /// The takes of this member that wait for the log, by queue.
@@ -56,7 +58,7 @@ final class QueuesService: Service {
 
     private func stored(_ name: [UInt8]) -> StoredQueue { StoredQueue(name: name, view: member.node.state.view) }
 
-    /// Checks the level, the name and the ID. Only after a linearizable read is the level that of the cluster.
+    /// Checks the feature level, the name and the ID. The level is current only after a linearizable read.
     private func check(_ name: [UInt8], id: [UInt8] = []) throws(RequestError) {
         guard member.node.state.featureLevel >= Self.level else {
             throw RequestError(
@@ -107,10 +109,11 @@ final class QueuesService: Service {
         member.list(call) { [unowned self] () throws(RequestError) in try take(request, call, steps: 0) }
     }
 
-    /// Also without a free item it has an entry, because an earlier attempt with its request ID may be on its way.
+    /// Proposes an entry even without a free item, because an earlier attempt with the same request ID may be in
+    /// flight.
     private func take(_ request: TakeItemRequest, _ call: Call, steps: Int) throws(RequestError) {
         let queue = try readable(request.queue, ownIDs: request.ownIDs, call)
-        // Earlier takes get the items before these.
+        // Skip the items that takes in flight will get.
         let skipped = min(max((takes[queue.name]?.count ?? 0) - QueueLayout.candidatesMax + 1, 0), 256)
         var free: (ids: [[UInt8]], otherKey: [UInt8]?) = ([], nil)
         if try !member.isRetry(call) { free = try queue.freeItems(atMost: skipped + QueueLayout.candidatesMax) }
@@ -144,7 +147,7 @@ final class QueuesService: Service {
         guard let id = queue.id(markedWith: request.mark, by: LeaseID(request.lease), member.node.state.leases),
             queue.header(.taken, id)?.modified == revision
         else { return response }
-        // A producer may have written the key again since.
+        // Read at the revision of the take, because a producer may have overwritten the key since.
         func version(_ folder: StoredQueue.Folder) -> MVCC.KeyValue? {
             let key = queue.key(folder, id)
             return (try? queue.view.range(RangeQuery(KeyRange(key: key), revision: revision)))?.keyValues.first
@@ -157,7 +160,7 @@ final class QueuesService: Service {
         return response
     }
 
-    /// Takes end in many ways, so this looks which ones are left.
+    /// Removes the takes that have ended. They end in many ways, so this checks which ones are still pending.
     func forgetEndedTakes() {
         guard !takes.isEmpty else { return }
         takes = takes.mapValues { $0.filter { member.pending[$0.number] != nil } }.filter { !$0.value.isEmpty }
@@ -177,7 +180,8 @@ final class QueuesService: Service {
                 "holdfast: give an action, and the id and token of the attempt. Only COMPLETE takes a transaction, without comparisons and without a second branch"
             )
         }
-        // To complete or release an item, a member needs nothing from its state. One that has applied the take knows the level.
+        // Completing or releasing an item needs no linearizable read. A member that has applied the take also knows the
+        // feature level.
         guard request.token > 0, member.node.state.revision.number >= request.token, request.action != .giveBack,
             request.action != .fail, member.node.state.featureLevel >= Self.level
         else {
@@ -218,7 +222,8 @@ final class QueuesService: Service {
         }
     }
 
-    /// An item that is too large to be moved fails in place, and a full store or quota takes a short reason.
+    /// Records a failure. An item that is too large to be moved fails in place, and with a full store or quota the
+    /// reason is shortened.
     private func fail(
         _ attempt: StoredQueue.Attempt, _ request: FinishItemRequest, _ call: Call, isMoved: Bool, reasonBytes: Int
     ) throws(RequestError) {
@@ -262,7 +267,8 @@ final class QueuesService: Service {
             request.id, at: Revision(request.revision), discards: request.discard, newID: Self.newID())
     }
 
-    /// A producer that has written the same ID meanwhile is no reason to leave the failed item.
+    /// Tries again if the failed item is still there: the first try fails if a producer has written the same ID
+    /// meanwhile.
     private func conclude(_ request: RetryItemRequest, _ succeeded: Bool, _ first: Outcome, _ call: Call, steps: Int)
         throws(RequestError)
     {
@@ -297,7 +303,8 @@ final class QueuesService: Service {
         if case .transaction(let result) = result { result.succeeded } else { false }
     }
 
-    /// A write beside the call's own. It has the user and the fencing tokens of the call, but not its request ID.
+    /// An extra write in addition to the call's own. It has the user and the fencing tokens of the call, but not its
+    /// request ID.
     ///
     /// - Parameter advice: is added to the message of its error.
     private func step(
@@ -308,7 +315,7 @@ final class QueuesService: Service {
         envelope.conditions.fences = try member.fences(of: call)
         try member.attribute(&envelope, to: call)
         let completion = PendingRequest.Completion.write { outcome in
-            // An error that it throws would count as the result of the request ID.
+            // Catch errors here, because a thrown error would count as the result of the request ID.
             do throws(RequestError) { try next(Self.hasSucceeded(try outcome.success())) } catch {
                 var error = error
                 if error.errorClass == .quota { error.message += advice }

@@ -21,7 +21,7 @@ extension StoredQueue {
         Comparison(KeyRange(key: key(folder, id)), relation, target)
     }
 
-    /// That the key is as in the view, or still missing.
+    /// The comparison that the key is as in the view, or still missing.
     private func unchanged(_ folder: Folder, _ id: [UInt8]) -> Comparison {
         compare(folder, id, .equal, .modified(header(folder, id)?.modified ?? .zero))
     }
@@ -73,7 +73,7 @@ extension StoredQueue {
 
     // MARK: Ending an attempt
 
-    /// Makes the operations if the attempt still has its item.
+    /// Executes the operations if the attempt still has its item.
     private func change(_ attempt: Attempt, _ operations: [MVCC.Operation]) -> Transaction {
         let hasItem = compare(.taken, attempt.id, .equal, .value(attempt.mark))
         #if Mutations
@@ -84,7 +84,8 @@ extension StoredQueue {
         return Transaction(comparisons: [hasItem], success: operations)
     }
 
-    /// A producer that writes the key itself may have written it again. That is a new item, which stays, and begins without attempts.
+    /// Executes the operations unless a producer has overwritten the item's key. That creates a new item, which stays,
+    /// and begins without attempts.
     private func unlessReplaced(_ attempt: Attempt, _ operations: [MVCC.Operation]) -> MVCC.Operation {
         var comparisons = [
             compare(.items, attempt.id, .greater, .version(0)),

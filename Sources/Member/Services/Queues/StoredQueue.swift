@@ -12,11 +12,11 @@ internal import MVCC
 struct StoredQueue {
     /// Which keys below the name are items for a caller.
     enum Scope: Int, CaseIterable {
-        /// Those with an ID that Holdfast has chosen.
+        /// The keys with an ID that Holdfast has chosen.
         case chosenIDs
-        /// The same for a user who may read only the range of new IDs.
+        /// The keys with a chosen ID, for a user who may read only the range of new IDs.
         case newIDs
-        /// All that have no lease.
+        /// All keys that have no lease.
         case ownIDs
     }
 
@@ -40,7 +40,7 @@ struct StoredQueue {
 
     func key(_ folder: Folder, _ id: [UInt8] = []) -> [UInt8] { name + folder.rawValue.utf8 + id }
 
-    /// Without its value, which may be as large as a request.
+    /// The stored key without its value, which may be as large as a request.
     func header(_ folder: Folder, _ id: [UInt8]) -> MVCC.KeyValue? {
         view.lookUp(RangeQuery(KeyRange(key: key(folder, id)), keysOnly: true)).keyValues.first
     }
@@ -83,7 +83,7 @@ struct StoredQueue {
                 if !isOfQueue, hasMutation(.queueReadsNestedQueues) { isOfQueue = true }
                 if isOfQueue, !isChosen, scope != .ownIDs, hasMutation(.plainKeyIsItem) { isChosen = true }
             #endif
-            // Candidates and registrations have a lease.
+            // Skip the keys of candidates and registrations, which have a lease.
             guard isOfQueue, isChosen || stored.lease == .none else { continue }
             if isChosen || scope == .ownIDs { items.append(id) } else { others.append(id) }
         }
@@ -93,7 +93,7 @@ struct StoredQueue {
 
     // MARK: Free items
 
-    /// The oldest items that no worker has, and the first key on the way that workers leave alone.
+    /// The oldest free items, and the first key found on the way that is not an item.
     func freeItems(atMost countMax: Int) throws(RequestError) -> (ids: [[UInt8]], otherKey: [UInt8]?) {
         var (ranges, free, other, left) = ([itemIDs], [[UInt8]](), [UInt8]?.none, Self.keysMax)
         while free.count < countMax, let ids = ranges.popLast() {
@@ -122,7 +122,7 @@ struct StoredQueue {
         return (free, other.map(shownKey))
     }
 
-    /// With more marks than items, items were deleted while they were taken, and the counts say nothing.
+    /// With more marks than items, items were deleted while they were taken, and the counts prove nothing.
     private func mayHaveFreeItems(_ ids: ItemIDs) -> Bool {
         let count = view.count(range(.items, ids))
         return count > 0 && count != view.count(range(.taken, ids))
@@ -134,7 +134,7 @@ struct StoredQueue {
             || ConditionsText.text("", item, token: 0).utf8.count - "/=0".utf8.count <= QueueLayout.keyBytesMax
     }
 
-    /// A key that is an item only with own IDs, if it is among the first before or behind the items.
+    /// A key that is an item only with own IDs, if there is one among the first keys before or after the items.
     var keyBesideItems: [UInt8]? {
         guard scope == .chosenIDs else { return nil }
         return [ItemIDs(end: QueueLayout.wholeRange.start), ItemIDs(start: QueueLayout.wholeRange.end)]
@@ -152,7 +152,8 @@ struct StoredQueue {
 
     // MARK: Pages
 
-    /// Pages of several folders with the same IDs: they end with the shortest of those that have more. So no item is on two pages.
+    /// Returns pages of several folders that cover the same IDs, so that no item is on two pages. They end at the
+    /// lowest last ID among the folders that have more.
     private func pages(_ folders: [Folder], from start: [UInt8], limit: Int)
         -> (ids: [[[UInt8]]], otherKeys: Int, next: [UInt8]?)
     {

@@ -7,7 +7,7 @@ internal import Protobuf
 internal import Reactor
 internal import Replica
 
-/// holdfast.v1.Operations: clients whose writes are executed once, what became of a write, and cluster time.
+/// holdfast.v1.Operations: clients whose writes are executed once, the outcome of a write, and cluster time.
 final class OperationsService: Service {
     private unowned let member: ServiceHost
 
@@ -39,7 +39,7 @@ final class OperationsService: Service {
         guard member.node.state.lacks(bookmark, orLater: later) || member.node.state.history.id == 0 else {
             return call.respond(now(since: bookmark, isSetBack: false).encoded())
         }
-        // This member may only be behind.
+        // Check again after a linearizable read, because this member may only be behind.
         member.read(call) { [self] in
             call.respond(now(since: bookmark, isSetBack: member.node.state.lacks(bookmark, orLater: later)).encoded())
         }

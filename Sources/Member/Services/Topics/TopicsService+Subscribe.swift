@@ -16,7 +16,8 @@ extension TopicsService {
     /// Approximate size of the payloads in one response.
     private static let pieceBytes = 32 << 10
 
-    /// Requires a linearizable read before: the subscriber then receives everything that was acknowledged before its request.
+    /// Call this after a linearizable read, so that the subscriber receives everything that was acknowledged before its
+    /// request.
     func subscribe(_ starts: [Topic: TopicStart], _ call: Call) throws(RequestError) {
         let view = member.node.state.view
         let caller = try member.caller(of: call)

@@ -38,7 +38,7 @@ final class TopicsService: Service {
             Route(.topicsCommit) { [self] request, call throws(RequestError) in
                 let command = TopicCommand.commit(try commit(request))
                 guard try lacks(request.seen) else { return try write(command, with: request.transaction, call) }
-                // This member may only be behind.
+                // Check again after a linearizable read, because this member may only be behind.
                 member.read(call) { [unowned self] () throws(RequestError) in
                     guard try !lacks(request.seen) else {
                         throw RequestError(
@@ -70,7 +70,7 @@ final class TopicsService: Service {
         try member.write(.registry(.topic(command), member.attachedTransaction(transaction)), call)
     }
 
-    /// For the libraries of 0.3.0, which send no cursor.
+    /// Whether this history lacks what the client has seen. For the libraries of 0.3.0, which send no cursor.
     private func lacks(_ seen: TimeRequest?) throws(RequestError) -> Bool {
         guard let seen, let bookmark = try seen.parsedBookmark() else { return false }
         let state = member.node.state

@@ -132,7 +132,7 @@ extension ClaimChange {
     }
 
     private func namedStep(in policy: UniqueNamespace) throws(RegistryError) -> ClaimStep {
-        // It may have been blocked under other steps.
+        // Allow unblocking a value that the current policy rejects, because it may have been blocked under other steps.
         if action == .unblock, (try? policy.policy.normalised(Array(value.utf8))) == nil {
             return step(NameForms(value: Array(value.utf8), lookalikes: []), in: policy, .unblock)
         }

@@ -16,7 +16,8 @@ struct ClaimReader {
     let view: StoreView
     /// Cluster time in nanoseconds.
     let time: UInt64
-    /// The same by this member's clock, which goes on while no entry is applied. Only for times that are shown.
+    /// Cluster time by this member's clock, which advances while no entry is applied. Only for times that are
+    /// displayed.
     var now: UInt64 = 0
     /// Lowers the sizes of pages.
     var sliceMax = Int64.max
@@ -92,7 +93,8 @@ struct ClaimReader {
         return blocked
     }
 
-    /// During a conversion it may still be stored by the former steps, and another claim in its new place.
+    /// Finds a claim. During a conversion it may still be stored under the former steps, while another claim is stored
+    /// under its new form.
     private func claim(of value: String, _ name: ClaimName, _ namespace: UniqueNamespace, at revision: Revision)
         throws(RequestError) -> Claim?
     {

@@ -3,7 +3,8 @@ internal import MVCC
 internal import Raft
 internal import Replica
 
-/// Proposes the slices of each ``PolicyConversion``. The member that has begun one drives it. If it makes no progress, the leader does.
+/// Proposes the slices of each ``PolicyConversion``. The member that has begun a conversion drives it. If the
+/// conversion makes no progress, the leader takes over.
 final class ConversionDriver {
     private struct Waiter {
         var name: [UInt8]
@@ -59,7 +60,7 @@ final class ConversionDriver {
             member.submit(.write(command: slice.encode())) { [weak self] reply in
                 guard let self else { return }
                 inFlight[name] = inFlight[name].flatMap { $0 > 1 ? $0 - 1 : nil }
-                // After an error the next second tries again.
+                // After an error, the periodic check tries again within a second.
                 if case .applied(let outcome) = reply, case .success(.registry) = outcome.result { drive(name) }
             }
         }

@@ -17,7 +17,7 @@ struct PolicyChange {
     let old: UniqueNamespace
     let new: UniqueNamespace
     let isDryRun: Bool
-    /// Whether the member has made `new` from `old` and an update, so that the client has named no version.
+    /// Whether the member has computed `new` by merging an update into `old`, so that the client has given no version.
     var isMerged = false
     /// The revision at which the namespace was locked; zero before.
     private(set) var standstill = Revision.zero

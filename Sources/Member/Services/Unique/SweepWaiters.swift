@@ -10,7 +10,7 @@ final class SweepWaiters {
         var resume: () throws(RequestError) -> Void
     }
 
-    /// Further calls go on, and fail with `BUSY`.
+    /// Further calls do not wait, and fail with `BUSY`.
     private static let countMax = 16
 
     private unowned let member: ServiceHost
@@ -36,7 +36,7 @@ final class SweepWaiters {
         resume { !ClaimName.hasRemains(of: $0.name, in: member.node.state.view) }
     }
 
-    /// If no sweep makes progress, the calls go on and get the error that says why.
+    /// If no sweep makes progress, resumes the calls, which then get the error that explains why.
     func everySecond() {
         let revision = member.node.state.revision
         if revision == revisionSecondAgo { resume { _ in true } }

@@ -18,15 +18,15 @@ extension UniqueService {
         var call: Call
     }
 
-    /// A third of the time after which a standstill ends by itself.
+    /// How often the lock on a namespace is extended: a third of the time after which it ends by itself.
     private static let extensionInterval = Duration.seconds(10)
     /// How many keys are read in one turn before other requests are served.
     private static let keysPerTurn = 4_096
-    /// The same for a policy with the step `unicode`.
+    /// How many keys are read in one turn under a policy with the step `unicode`.
     private static let unicodeKeysPerTurn = 1_024
     private static let policyChangesMax = 8
 
-    /// Requires a linearizable read before.
+    /// Call this after a linearizable read.
     @_optimize(none)
     func define(_ request: DefineNamespaceRequest, _ call: Call) throws(RequestError) {
         let (requested, name, old) = try target(request.namespace, isDryRun: request.dryRun, call)
@@ -45,7 +45,8 @@ extension UniqueService {
         try change(name, from: old, to: next, by: .define(UniqueDefinition(name, next)), isDryRun: request.dryRun, call)
     }
 
-    /// Requires a linearizable read before. The entry merges, unless the claims must be scanned for new steps.
+    /// Call this after a linearizable read. The state machine merges the update, unless the claims must be scanned for
+    /// new steps.
     @_optimize(none)
     func update(_ request: UpdateNamespaceRequest, _ call: Call) throws(RequestError) {
         let (requested, name, old) = try target(request.namespace, isDryRun: request.dryRun, call)
@@ -162,7 +163,8 @@ extension UniqueService {
     func endStandstills(of hasEnded: (Call) -> Bool) {
         let ended = standstills.filter { hasEnded($0.call) }
         standstills.removeAll { standstill in ended.contains { $0.call == standstill.call } }
-        // The entry that locks may still be on its way, and this one follows it. If it is lost, the standstill ends by itself.
+        // The entry that locks the namespace may still be in flight, and this one follows it. If this one is lost, the
+        // lock ends by itself.
         for standstill in ended {
             member.propose(.registry(.unique(.resume(namespace: standstill.name, version: standstill.version)), nil))
         }
@@ -232,15 +234,16 @@ extension UniqueService {
     ) throws(RequestError) {
         guard change.standstill > .zero else { throw rejection }
         let same = UniqueDefinition(change.name, change.old, standstill: change.standstill)
-        // Without the call's tokens: a stale one may be the reason, and must not leave the namespace locked.
+        // Unlock without the call's fencing tokens: a stale token may have caused the error, and must not leave the
+        // namespace locked.
         let unlock = try member.authorised(.registry(.unique(.define(same)), nil), call)
         try member.propose(unlock, call, .write { _ throws(RequestError) in throw rejection })
     }
 }
 
 extension UniqueNamespace {
-    /// Whether the request has created the stored namespace, to which a member has added a step. A client that got EXISTS
-    /// would take that step for another policy.
+    /// Whether the same request has created the stored namespace, to which a member has added the step
+    /// `ascii-lowercase`. After `EXISTS` the client would mistake that step for a different policy.
     fileprivate func isRepeated(_ request: NamespaceMessage, as stored: Self) -> Bool {
         var same = self
         same.version = stored.version

@@ -161,7 +161,8 @@ final class UniqueService: Service {
                 if try member.isRetry(call), hasMutation(.retryMeetsNewRules) { throw RequestError(rejection) }
             #endif
             guard try member.isRetry(call) else { throw RequestError(rejection) }
-            // The first attempt has met other rules. Its result is returned in place of this command's, which would change nothing.
+            // This is a retry whose first attempt ran under another policy. Propose an empty change, which returns the
+            // stored result of that attempt.
             try member.write(.registry(.unique(.change([])), nil), requested: request, call)
         }
     }

@@ -29,7 +29,7 @@ final class UpgradeService: Service {
             .reply { [unowned self] reply throws(RequestError) in
                 guard case .rejected(let reason) = reply else { return respond(call) }
                 var error = member.requestError(for: reason)
-                // The raise is an entry of its own, which may be applied although this write never was.
+                // Raising the level is a separate entry, which may be applied although this write never was.
                 if case .featureLevel(_, let behind) = reason {
                     let names = behind.compactMap { member.node.state.members[$0.rawValue]?.name }
                     if !names.isEmpty, !member.node.isBelowFloor {

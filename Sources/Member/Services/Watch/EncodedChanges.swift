@@ -40,7 +40,7 @@ struct EncodedChanges {
         audiences = [:]
     }
 
-    /// Those of the places that matter to a member of a partition group.
+    /// The places of the changes that concern one worker of a partition group.
     mutating func places(_ places: [Int], for follower: PartitionFollower) -> [Int] {
         places.filter { place in
             if audiences[place] == nil { audiences[place] = follower.audience(of: changes[place]) }

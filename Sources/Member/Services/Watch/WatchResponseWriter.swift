@@ -7,7 +7,7 @@ internal import Replica
 
 /// Writes the events of ``MVCC/WatchStreams`` to the clients' streams. Each change is encoded once for all watchers that want it in the same form.
 final class WatchResponseWriter: WatchEventSink {
-    /// Streams by the places in their IDs.
+    /// Streams by the indexes in their IDs.
     private var places: [WatchStream?] = []
     private var streams: [RequestID: WatchStream] = [:]
     /// Half-closed streams that have lost a watcher, which may have been the last one.
@@ -21,10 +21,10 @@ final class WatchResponseWriter: WatchEventSink {
     private var header = ResponseHeader()
     /// The encoded header, which is the same for all watchers of a revision.
     private var encodedHeader: (revision: Revision, bytes: [UInt8])?
-    /// The same with its cursor, once a stream has needed that.
+    /// The encoded header with its cursor, once a stream has needed that.
     private var headerWithCursor: [UInt8]?
     var metrics = WatchMetrics()
-    /// More events follow in the next turns.
+    /// Whether more events of the same changes follow in the next turns.
     var isInTheMiddle = false
     private var turnsWaited = 0
     private var lastTooLarge = Revision.zero
@@ -34,7 +34,8 @@ final class WatchResponseWriter: WatchEventSink {
     private let messageBytesMax: Int
 
     private unowned let member: ServiceHost
-    /// Events are copied on their way: each by itself, joined, and into the stream's batch, whose arrays grow.
+    /// How many copies of an event exist on its way: the event itself, the joined events, and the stream's batch, whose
+    /// arrays grow.
     private static let copies = 4
 
     init(_ member: ServiceHost, fragmentBytesMax: Int, messageBytesMax: Int) {
@@ -172,7 +173,7 @@ final class WatchResponseWriter: WatchEventSink {
 
     /// Sends all pieces in one response, if it is not fragmented.
     func take(_ pieces: [WatchHub.Piece], readAt revision: Revision, for watcher: WatchAddress) -> Bool {
-        // History is read only while there is some room, so that only a huge revision is refused.
+        // History is read only while there is some room, so that only a huge revision is rejected.
         let bytes = Self.bytes(of: pieces, for: watcher)
         if isHuge(bytes), let stream = places[watcher.stream.place],
             !hasRoom(for: bytes, on: stream)

@@ -33,7 +33,8 @@ extension WatchService {
         writer.endTurn()
     }
 
-    /// The revision falls only when a migration replaces an empty store that began at the time of day.
+    /// Ends all streams and starts over, because the revision has decreased. That happens only when a migration
+    /// replaces an empty store whose revisions began at the time of day.
     private func startAgain(on view: StoreView) {
         #if Mutations
             if hasMutation(.watchersKeepFoundingRevision) { return }

@@ -14,7 +14,7 @@ final class WatchStream {
     /// The caller, if a watcher has been created while authentication is enabled.
     var caller: Caller?
     var user: UserName? { caller?.user }
-    /// The watcher that gets only the changes of one member of a partition group.
+    /// The watcher that gets only the changes of one worker of a partition group.
     var follower: (watchID: Int64, member: PartitionFollower)?
     /// The client has not read what was sent. Nothing more is sent before it has.
     private var isCongested = false
@@ -44,7 +44,7 @@ final class WatchStream {
 
     /// Whether to send nothing more until the client has read what was sent.
     var isFull: Bool {
-        // The connection has got nothing from this stream since it was asked.
+        // Ask the connection only if this stream has gathered nothing since it last asked.
         if !isCongested, gathered.count == 0 { isCongested = call.holdsBack() }
         return isCongested
     }
@@ -67,7 +67,7 @@ final class WatchStream {
         unreadBytes += bytes.count
     }
 
-    /// Counts as full until the member has memory again.
+    /// Makes the stream count as full until the member has memory again.
     func waitForMemory() {
         isCongested = true
         call.waitForMemory()
@@ -84,7 +84,7 @@ final class WatchStream {
         if gathered.bytes.count >= Self.gatheredBytesMax { handOver() }
     }
 
-    /// The same for a response with encoded parts.
+    /// Sends a response whose parts are already encoded.
     @inline(__always)
     func send(header: [UInt8], watchID: Int64, fragment: Bool, events: [UInt8]) {
         let header = call.cursorSource == nil ? header : writer.addingCursor(to: header)
