@@ -7,7 +7,8 @@ extension ArchiveFolder {
         let name: String
         /// The index of its first entry. Without entries, that of the next one.
         let first: UInt64
-        /// A member has no private key, so only the name tells it where an encrypted file ends.
+        /// The last index and the time of a closed file, from its name. A member has no private key, so it cannot read
+        /// them from an encrypted file.
         private(set) var closed: (last: UInt64, unixSeconds: Int64)?
 
         init(first: UInt64) { (name, self.first) = ("\(first).log", first) }
@@ -24,7 +25,7 @@ extension ArchiveFolder {
             closed = parts.unixSeconds.map { (parts.indexes[1], $0) }
         }
 
-        /// Whether it only shows that nothing was committed up to its time.
+        /// Whether the file has no entries, and only shows that nothing was committed up to its time.
         var isIdle: Bool { closed.map { $0.last < first } ?? false }
 
         func follows(_ index: UInt64) -> Bool { first <= index || first - 1 == index }
@@ -53,7 +54,7 @@ extension ArchiveFolder {
         return false
     }
 
-    /// The files that may continue the log after this index. Of idle files in a row, the last says all.
+    /// The files that may continue the log after this index. Of consecutive idle files only the last is needed.
     private static func logs(after index: UInt64, among all: ArraySlice<LogFile>) -> some Sequence<LogFile> {
         let start = all.prefix { $0.first <= index }.last?.first ?? 0
         return all.indices.lazy.filter { place in

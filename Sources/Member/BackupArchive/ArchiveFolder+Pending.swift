@@ -20,7 +20,7 @@ extension ArchiveFolder {
 
     /// Their names, oldest first.
     public func pending() -> (backups: [String], logs: [String]) {
-        // A marker is made before its file.
+        // A marker is created before its file, so the file may be missing.
         let names = markedNames().filter(has)
         return (names.filter { ArchiveName($0, kind: "backup") != nil }, names.filter { LogFile($0) != nil })
     }

@@ -59,8 +59,9 @@ extension ArchiveFolder {
     /// For the blocks of the file system and the header of an encrypted file.
     private static let fileOverheadBytes = 64 << 10
 
-    /// Deletes the oldest log files if the backup fits only then. Otherwise the log of one busy hour could fill the disk for good,
-    /// because only a new backup releases it. A quarter of the log goes in addition, so that there is room for the next entries.
+    /// Deletes the oldest log files if the backup fits only then. Otherwise the log of one busy hour could fill the
+    /// disk permanently, because only a new backup releases it. A further quarter of the log is deleted, so that there
+    /// is room for the next entries.
     private func makeRoom(for bytes: Int, of backup: Backup, _ space: SpaceGuard, _ deletedLog: () -> Void) throws {
         // Encryption adds 16 bytes to each 64 KiB.
         var missing = try bytes + bytes / 4_096 + Self.fileOverheadBytes - space.room(in: self)

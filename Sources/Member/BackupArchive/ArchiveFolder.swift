@@ -55,7 +55,8 @@ public struct ArchiveFolder: Hashable, Sendable {
 
     public init(path: String, identities: [AgeIdentity] = []) { (self.path, self.identities) = (path, identities) }
 
-    /// The folder of a member in a backup directory. The ID tells a replaced data directory from the one before.
+    /// The folder of a member in a backup directory. The ID distinguishes a replaced data directory from the previous
+    /// one.
     public init(in directory: String, member: String, storeID: UInt64) {
         let name = member.utf8.prefix(64).map { byte in
             let character = Character(Unicode.Scalar(byte))
@@ -87,7 +88,7 @@ public struct ArchiveFolder: Hashable, Sendable {
         let folders = names.sorted().map { Self(path: "\(path)/\($0)", identities: identities) }
         let found =
             own + folders.filter { (own.isEmpty || isOfMember($0.path)) && (try? $0.backups().isEmpty) == false }
-        // Another subfolder, such as lost+found, may well be unreadable.
+        // Report a read error only for a member's folder. Other subfolders, such as lost+found, are often unreadable.
         for folder in folders where found.isEmpty && isOfMember(folder.path) { _ = try folder.backups() }
         return found
     }
@@ -97,7 +98,8 @@ public struct ArchiveFolder: Hashable, Sendable {
         return words.count == 2 && words[1].count > 8 && UInt64(words[1], radix: 16) != nil
     }
 
-    /// Where files of the same cluster may be, the widest first. Only the current directory and the names that members give lead to the directory above.
+    /// The directories that may contain files of the same cluster, the widest first. The parent is included only for
+    /// the current directory, and for a folder with a name that members create.
     static func directories(around path: String) -> [String] {
         var parts = path.split(separator: "/").map(String.init)
         if parts.last.flatMap({ ArchiveName($0, kind: "backup") }) != nil { parts.removeLast() }
@@ -120,7 +122,7 @@ public struct ArchiveFolder: Hashable, Sendable {
 
     private static let destinationName = "destination.txt"
 
-    /// To which keys and command the newest backup went; empty for none.
+    /// The keys and the command that were used for the newest backup; empty for none.
     public var destination: String { text(of: Self.destinationName) }
 
     private func text(of name: String) -> String {
@@ -129,7 +131,8 @@ public struct ArchiveFolder: Hashable, Sendable {
 
     private static let timelineName = ".timeline"
 
-    /// The ID of the timeline of the last entry; 0 below feature level 6. A member cannot read its encrypted files.
+    /// The ID of the timeline of the last entry; 0 below feature level 6. It is stored separately, because a member
+    /// cannot read its encrypted files.
     public var timeline: UInt64 { UInt64(text(of: Self.timelineName), radix: 16) ?? 0 }
 
     public func record(timeline id: UInt64) throws(ArchiveError) {
@@ -139,7 +142,7 @@ public struct ArchiveFolder: Hashable, Sendable {
         }
     }
 
-    /// If this fails, the next start makes one more backup.
+    /// Records the destination. If this fails, the next start makes one more backup.
     public func record(destination text: String) {
         try? Directory.open(path).replace(
             Self.destinationName, with: Array(text.utf8), by: "destination.tmp", isDurable: true)
@@ -159,7 +162,8 @@ public struct ArchiveFolder: Hashable, Sendable {
         let old = start.map { kept[...$0] } ?? []
         kept = kept.dropFirst(old.count)
         guard let oldest = kept.first, let newest = kept.last else { return 0 }
-        // A command that moves files has earlier backups than this folder, and those need the pending log files.
+        // A command that moves files away may have stored earlier backups than this folder has, and those need the
+        // pending log files.
         let awaited = Set(marksPending && old.isEmpty ? pending().logs : [])
         let logs = try logs(before: oldest).filter { log in
             guard awaited.contains(log.name), let end = log.closed?.unixSeconds else { return true }

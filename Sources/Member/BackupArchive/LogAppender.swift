@@ -38,7 +38,8 @@ public struct LogAppender {
         try ArchiveError.translating {
             let directory = try Directory.create(folder.path)
             try space.check(writing: bytes.count, to: folder)
-            // A file of this name has no entry that this member has not applied again since.
+            // An existing file of this name can be replaced, because this member has applied all its entries again
+            // since.
             if last == nil { try? directory.remove(name) }
             let file = try directory.open(name, last == nil ? .createNew : .readWrite)
             guard try file.size() == offset else { throw ArchiveError("another program has changed \(file.path)") }

@@ -31,7 +31,8 @@ public struct RecoveryPoint: Sendable {
     public var digest: SHA256Digest {
         var bytes: [UInt8] = []
         for number in [clusterID, state.appliedIndex, state.hash] { bytes.appendBigEndian(number) }
-        // The states in the middle of a batch have the index and the hash from before it.
+        // Add the revision, because the states in the middle of a batch have the index and the hash from before the
+        // batch.
         if state.isApplying { bytes.appendBigEndian(UInt64(state.revision.number)) }
         return SHA256.of(bytes)
     }
@@ -51,7 +52,8 @@ public struct RecoveryPoint: Sendable {
         try requireOneHistory(in: candidates, of: all)
         guard target != .latest else { return try latest(among: all, at: path) }
         var failure: ArchiveError?
-        // A backup at the revision itself may have later changes that take no revision, such as those of users.
+        // Try a backup at exactly the target revision last. It may contain later changes that take no revision, such as
+        // those of users.
         let late = covering.filter { $0.revision.map(Target.revision) == target }
         for range in covering.reversed().filter({ !late.contains($0) }) + late {
             do throws(ArchiveError) {
@@ -91,8 +93,9 @@ public struct RecoveryPoint: Sendable {
         )
     }
 
-    /// The backups of the histories that the target may mean. A time belongs to the history that ran then, and a raised revision to only one.
-    /// But each history that began anew has its own revision with a lower number.
+    /// The backups of the histories to which the target may refer. A time belongs to the history that ran then, and a
+    /// revision that a restore has raised belongs to only one history. But a low revision may exist in each history
+    /// that began anew.
     private static func candidates(for target: Target, covering: [RestorableRange], among all: [RestorableRange])
         -> [RestorableRange]
     {
@@ -102,7 +105,8 @@ public struct RecoveryPoint: Sendable {
         return all.filter { $0.revision ?? 0 < raisedMin }
     }
 
-    /// A cluster that lost its data and was started with its usual flags has the same ID, and uses the same directory.
+    /// Rejects backups of several histories. A cluster that lost its data and was started with its usual flags has the
+    /// same ID, and uses the same directory.
     private static func requireOneHistory(in ranges: [RestorableRange], of all: [RestorableRange]) throws(ArchiveError)
     {
         let folders = Set(ranges.map(\.folder)).sorted { $0.path < $1.path }
@@ -127,11 +131,11 @@ public struct RecoveryPoint: Sendable {
         return lines.joined(separator: ", ")
     }
 
-    /// 0 if the files do not tell, as below feature level 5.
+    /// 0 if the files do not record it, as below feature level 5.
     private static func historyID(of folder: ArchiveFolder, among all: [RestorableRange]) -> UInt64 {
         for range in all.reversed() where range.folder == folder {
             guard let id = try? ArchiveFolder.historyID(in: range.open()) else { continue }
-            // A new cluster makes its first backup before it has named its history.
+            // A new cluster makes its first backup before its history has an ID.
             return id != 0 ? id : endState(of: range)?.history.id ?? 0
         }
         return 0
@@ -172,7 +176,7 @@ public struct RecoveryPoint: Sendable {
             if end.appliedIndex >= latest.appliedIndex { latest = end }
         }
         guard latest.appliedIndex >= lastIndex else { return nil }
-        // A history that has ended before this one, as that of a drill, knows nothing later.
+        // Skip histories that ended before this one, such as that of a restore drill: they have nothing newer.
         let end = ranges.filter { read.contains($0.folder) }.map(\.lastUnixMilliseconds).max() ?? 0
         let folders = Set(ranges.filter { $0.lastUnixMilliseconds >= end }.map(\.folder)).subtracting(read)
         // The other members of this history have been considered.
@@ -182,7 +186,7 @@ public struct RecoveryPoint: Sendable {
             .max { ($0.state.revision, $0.state.auth.revision) < ($1.state.revision, $1.state.auth.revision) }
         guard let (later, folder) = successor, later.revision >= latest.revision else { return [latest] }
         guard later.history.ancestors.lack(state.revision, of: state.history.id) else { return [latest, later] }
-        // It has never had all users of this moment, so only its own changes count.
+        // That history never had all users of this moment, so only its own changes are applied.
         let first = ranges.lazy.filter { $0.folder == folder }.compactMap { try? ArchiveFolder.read($0.open()) }.first
         return first.map { [latest, later.withChangesOfAccess(since: $0.state.auth, appliedTo: latest.auth)] }
     }
@@ -199,7 +203,7 @@ public struct RecoveryPoint: Sendable {
     private init(_ target: Target, from range: RestorableRange) throws(ArchiveError) {
         let start = try ArchiveError.translating { try ArchiveFolder.read(range.open()) }
         var replay = Replay(state: start.state, target: target)
-        // The name of the backup is by the member's clock, and its entries are dated by the leader's.
+        // The name of the backup has the time of the member's clock, while its entries are dated by the leader's.
         guard !replay.isPast(start.state.history.unixNanoseconds(at: start.state.time) ?? 0) else {
             throw ArchiveError("\(range.path): it has writes from after this moment")
         }
@@ -230,8 +234,8 @@ private struct Replay {
     let target: RecoveryPoint.Target
     /// The state at the target. It counts once the rest of its chunk has given the right hash.
     @Indirect var found: CoordinationState?
-    /// The latest state after the member saw that nothing else was committed at the target. It is the result unless the log goes on: an entry
-    /// from before the target may be committed after it.
+    /// The latest state after the member saw that nothing else was committed at the target. It is the result unless the
+    /// log continues, because an entry from before the target may be committed after it.
     @Indirect var idle: CoordinationState?
 
     var isAtRevision: Bool { target == .revision(state.revision.number) }
@@ -260,7 +264,7 @@ private struct Replay {
         return found == nil
     }
 
-    /// When the leader appended the entry. Below feature level 5 the log does not say it.
+    /// When the leader appended the entry. Below feature level 5 the log does not record that.
     private func date(of entry: Entry, in chunk: LogChunk) -> UInt64 {
         #if Mutations
             if hasMutation(.datesEntriesByTheirChunk) { return chunk.unixNanoseconds(of: entry) }

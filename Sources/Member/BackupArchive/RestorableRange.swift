@@ -21,11 +21,11 @@ public struct RestorableRange: Hashable, Sendable {
     /// Whether the backup is shorter than its header says. Only a restore finds other damage behind the header.
     public private(set) var isTruncated = false
 
-    /// Whether the log ends with the member's finding that nothing else was committed.
+    /// Whether the log ends with a chunk that confirms that nothing else was committed.
     private var endsIdle = false
 
-    /// The last moment that can be restored. A moment needs a later entry, or the finding that there is none.
-    /// The leader's clock dates the entries, so this stays clear of the last one.
+    /// The last moment that can be restored. A moment needs a later entry, or a confirmation that there is none. The
+    /// leader's clock dates the entries, so this keeps a margin before the last one.
     public var listedEndUnixMilliseconds: Int64 { lastUnixMilliseconds - (endsIdle ? 1 : Self.clockMarginMilliseconds) }
 
     private static let clockMarginMilliseconds = Int64(2 * ReplicaNode.timeOfDayToleranceNanoseconds / 1_000_000)

@@ -1,6 +1,7 @@
 internal import Synchronization
 
-/// The state that a backup is loaded into, as the member and the backup's thread both see it. The member can ask for its memory.
+/// The second copy of the state, into which a backup is loaded to verify it. The member and the backup's thread share
+/// this object, so that the member can reclaim the copy's memory.
 public final class SecondCopy: Sendable {
     private let wantsMemory = Atomic(false)
     private let hasEnded = Atomic(false)
@@ -10,7 +11,7 @@ public final class SecondCopy: Sendable {
     /// Whether the copy exists, or may still be made.
     public var mayExist: Bool { !hasEnded.load(ordering: .acquiring) }
 
-    /// The backup is then verified without a copy.
+    /// Asks the thread to free the copy. The backup is then verified without one.
     public func giveUp() { wantsMemory.store(true, ordering: .relaxed) }
 
     var isGivenUp: Bool { wantsMemory.load(ordering: .relaxed) }

@@ -21,7 +21,7 @@ public struct TransportLimits: Sendable {
     /// Maximum bytes that wait for one peer. Above it, frames to the peer are dropped and counted, and Raft sends them again.
     /// Frames that may overtake others are dropped only if the connection itself has this many bytes pending.
     public var queueBytesMax = 64 << 20
-    /// The same for all peers together. Each gets an equal part.
+    /// The maximum bytes that wait for all peers together. Each peer gets an equal part.
     public var allQueuesBytesMax = Int.max
     /// Maximum number of connections in the handshake. Further ones are rejected as busy.
     public var greetingsMax = 64

@@ -10,7 +10,8 @@ public struct BackupFile: Sendable {
         case etcd(Registries)
     }
 
-    /// What a file of etcd has of registries and request IDs. It has them if that etcd was restored from a backup of Holdfast.
+    /// The state of the registries and request IDs in a file of etcd. The file has them if that etcd was restored from
+    /// a backup of Holdfast.
     public enum Registries: Hashable, Sendable {
         case none
         /// etcd has changed no key since.

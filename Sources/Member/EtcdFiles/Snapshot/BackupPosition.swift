@@ -1,7 +1,8 @@
 internal import Coordination
 public import MVCC
 
-/// Of which data a backup is, and how new it is. Only a few pages of the file are read, so it may still be damaged.
+/// Which data a backup belongs to, and how recent it is. Only a few pages of the file are read, so the file may still
+/// be damaged.
 public struct BackupPosition: Hashable, Sendable {
     public private(set) var revision = Revision.initial
     /// Nil for a snapshot of etcd, and for the backups of the first releases.
@@ -25,7 +26,8 @@ public struct BackupPosition: Hashable, Sendable {
         history = own.history.flatMap { $0.origin == 0 ? nil : $0 }
     }
 
-    /// Whether this backup may be of the same data as an earlier one. Without a history only data that began elsewhere may.
+    /// Whether this backup may be of the same data as an earlier one. If the earlier one has no history, that is
+    /// possible only for data that did not begin in a known history.
     public func mayFollow(_ earlier: BackupPosition) -> Bool {
         guard let other = earlier.history else { return history?.dataID ?? 0 == 0 }
         // A takeover keeps the ID of the second site, and takes the origin of the first.

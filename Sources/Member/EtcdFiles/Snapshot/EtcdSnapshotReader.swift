@@ -69,7 +69,8 @@ struct EtcdSnapshotReader {
     private func makeState(
         _ own: CoordinationState?, at revision: Revision, _ options: BackupFile.Options
     ) throws(BackupFileError) -> (CoordinationState, BackupFile.Source, detachedKeys: Int) {
-        // etcd's restore adds the members. So etcd never ran with a file that has none, and our bucket has everything but the keys.
+        // etcd's restore adds the members. So etcd never ran with a file that has none, and Holdfast's bucket has
+        // everything but the keys.
         if let own, own.revision == revision, members.isEmpty {
             guard let state = own.withUsersKeys(keys) else { throw .backup(.contradiction) }
             return (state, .holdfast, 0)

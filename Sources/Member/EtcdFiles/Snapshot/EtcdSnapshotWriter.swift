@@ -137,7 +137,8 @@ private struct SnapshotRecords: Sendable {
                 lease: stored.lease.rawValue)
             database.add(key: key, valueBytes: record.encodedBytes) { record.encode(to: &$0) }
         }
-        // etcd continues after its last record. The latest revisions may have changed only registries, or may be compacted.
+        // etcd continues after the revision of its last record, so add one for the current revision. The latest
+        // revisions may have changed only registries, or may be compacted.
         guard !hasVersion, lastRevision < state.revision else { return hasVersion }
         lastRevision = state.revision
         database.add(key: RevisionKey(revision: lastRevision).encoded, value: [])

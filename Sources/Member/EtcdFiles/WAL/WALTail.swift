@@ -67,7 +67,8 @@ public struct WALTail: Hashable, Sendable {
         checksum.add(record.data)
         guard checksum.value == record.checksum else { return false }
         if record.type == RecordType.metadata.rawValue {
-            // Its two numbers have the places of an entry's first two.
+            // The metadata is decoded as an entry, because its two numbers have the field numbers of an entry's first
+            // two.
             let metadata = try Entry(decoding: record.data)
             (memberID, clusterID) = (metadata.type, metadata.term)
         }
@@ -75,7 +76,8 @@ public struct WALTail: Hashable, Sendable {
         let entry = try Entry(decoding: record.data)
         (lastIndex, lastTerm) = (entry.index, entry.term)
         if entry.term == 1, entry.type == Entry.configuration, firstMembers.count < BackupFile.etcdMembersMax {
-            // So has the context of a change, which describes the member.
+            // A configuration change is decoded as an entry too: its context, which describes the member, has the field
+            // number of the data.
             firstMembers.append((try? Entry(decoding: entry.data))?.data ?? [])
         }
         // An entry replaces those from its index on.

@@ -20,7 +20,8 @@ public final class PeerLinks {
     /// Called for each ``ClusterInfoRequest``. Returns the information about the cluster for a member that may join,
     /// at most ``TransportLimits/clusterInfoBytesMax`` bytes; nil if there is none yet.
     public var account: () -> [UInt8]? = { nil }
-    /// For a member that has no cluster yet: gets the sender of each well-formed handshake, of any cluster. All are rejected as not ready.
+    /// For a member that has no cluster yet: receives the sender of each well-formed handshake, of any cluster. All are
+    /// rejected as not ready.
     public var observeCaller: ((PeerIdentity) -> Void)?
 
     let loop: EventLoop
@@ -108,7 +109,8 @@ extension PeerLinks {
         incoming.removeValue(forKey: member)?.end()
     }
 
-    /// Closes the connections whose certificates were revoked or have lost their CA. Both sides connect again, with their present ones.
+    /// Closes the connections whose certificates were revoked or have lost their CA. Both sides connect again, with
+    /// their current ones.
     public func closeUntrusted() {
         let connections =
             peers.compactMap { outgoing[$0]?.connection }
@@ -174,7 +176,8 @@ extension PeerLinks {
         for member in old.keys.sorted() where old[member] != new[member] {
             let waiting = delayedFrames.removeValue(forKey: member)
             if new[member] != .cut { waiting?.deliver(all: true) }
-            // TCP loses no data without losing the connection, which tells the sender to repeat what it still needs.
+            // Close the connection after a cut. Real TCP loses no data without losing the connection, and only that
+            // makes the sender resend what is still needed.
             if old[member] == .cut { dropIncoming(from: member) }
         }
     }

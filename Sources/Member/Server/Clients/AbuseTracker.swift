@@ -57,7 +57,8 @@ struct AbuseTracker {
     private var lastSecond: Instant?
     private var stallEndedAt: Instant?
 
-    /// Clients give up their connections while this process does not run, and those wait in the listener's backlog.
+    /// Around a stall of this process that lasts this long, ended connections do not count as misuse: clients have
+    /// given up connections that waited in the listener's backlog.
     private static let stall: Duration = .seconds(3)
 
     mutating func everySecond(now: Instant) {

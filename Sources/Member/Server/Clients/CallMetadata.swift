@@ -19,7 +19,8 @@ extension HeaderList {
     /// etcd's Go client sends this field with each call.
     var isOfEtcdGoClient: Bool { firstIndex(of: Array("client-api-version".utf8)) != nil }
 
-    /// The auth token, from gRPC metadata or from a header field of a JSON request. It is `likely` if that has the same bytes.
+    /// The auth token, from gRPC metadata or from a header field of a JSON request. Returns `likely` if that has the
+    /// same bytes, to avoid an allocation.
     fileprivate func token(at index: Int, likely: [UInt8]?) -> [UInt8] {
         withValue(at: index) { value in
             let token = value.hasPrefix("Bearer ") ? UnsafeRawBufferPointer(rebasing: value[7...]) : value
@@ -55,7 +56,8 @@ extension HeaderList {
         return numbers
     }
 
-    /// A second ID would have to be ignored, so it is malformed. So is an unknown field, which may be a misspelt ID or token.
+    /// A call with a second request ID is malformed, because one would have to be ignored. So is a call with an unknown
+    /// field, which may be a misspelt ID or token.
     var requestID: RequestIDField {
         guard unknownField == nil else { return .malformed }
         var field = RequestIDField.absent
@@ -69,7 +71,7 @@ extension HeaderList {
         return fences
     }
 
-    /// The highest one; nil if one is malformed.
+    /// The highest minimum revision in the metadata; nil if one is malformed.
     var minRevision: UInt64? { numbers(of: ConditionsText.minRevisionField).map { $0.max() ?? 0 } }
 
     /// The first name that begins as Holdfast's own fields do, and is none of them.
@@ -106,7 +108,7 @@ private struct MetadataIndexes {
     var token: Int?
     /// Whether the name of any field begins with `holdfast-`.
     var hasOwnFields = false
-    /// Those of ``HoldfastAPI/CursorFields``; -1 for one that is repeated.
+    /// The indexes of the ``HoldfastAPI/CursorFields``; -1 for a field that is repeated.
     var readerCursor: Int?
     var clientCursor: Int?
 
@@ -136,7 +138,8 @@ private struct MetadataIndexes {
     }
 }
 
-/// What services ask several times about the call that they serve. A connection keeps it for its last call.
+/// The metadata that services read several times for the call that they serve. A connection caches it for its last
+/// call.
 struct CallMetadata {
     private(set) var call: CallID?
     private(set) var requiresLeader = false

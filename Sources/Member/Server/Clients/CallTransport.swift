@@ -6,8 +6,8 @@ internal import TLS
 
 /// The protocol side of a ``GRPCSession``: it turns a connection's bytes into calls, and responses into bytes.
 ///
-/// ``DirectTransport`` does that on the caller's thread. ``ThreadedTransport`` stands in for one on a connection thread.
-/// Members without a comment are those of `ServerConnection`.
+/// ``DirectTransport`` does that on the caller's thread. ``ThreadedTransport`` stands in for one on a connection
+/// thread. Requirements without a comment work as in `ServerConnection`.
 protocol CallTransport: AnyObject {
     /// The client's address.
     var peer: SocketAddress { get }
@@ -90,7 +90,7 @@ struct StalledCalls {
     /// How long a call must be stalled before it is ended for the sake of its own connection, or of other connections.
     static let nanosecondsForOwn: UInt64 = 10_000_000_000
     static let nanosecondsForOthers: UInt64 = 120_000_000_000
-    /// The same while other clients wait for its memory.
+    /// The stall time, in seconds, while other clients wait for the call's memory.
     static let secondsForMemory = 3
 
     var forOwn: [CallID] = []
@@ -105,12 +105,12 @@ struct SocketStall {
     private var pendingBytes = 0
     private var seconds = 0
 
-    /// Less is not worth closing a connection.
+    /// Less pending output is not worth closing a connection.
     static let bytesMin = 16 << 10
 
     var isStalled: Bool { seconds >= StalledCalls.secondsForMemory }
 
-    /// Call this once a second. A client that reads leaves another number of bytes each time.
+    /// Call this once a second. If the client reads, the number of pending bytes differs each time.
     mutating func note(pendingBytes now: Int) {
         seconds = now == pendingBytes && now >= Self.bytesMin ? seconds + 1 : 0
         pendingBytes = now

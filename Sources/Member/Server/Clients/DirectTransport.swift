@@ -29,7 +29,8 @@ final class DirectTransport: CallTransport {
             servesPlainHTTP: true, now: now)
     }
 
-    /// Trailers for errors of requests that never arrived completely. Another attempt with the same request ID may have.
+    /// Trailers for errors of requests that never arrived completely. Another attempt with the same request ID may have
+    /// arrived.
     private static func trailers(of request: HeaderList, _ code: StatusCode, isTooLarge: Bool) -> Metadata {
         let errorClass: ErrorClass =
             switch code {
@@ -45,7 +46,7 @@ final class DirectTransport: CallTransport {
 
     var peer: SocketAddress { carrier.peer }
 
-    /// Calls of the JSON API have none, because they arrived over HTTP.
+    /// Nil for calls of the JSON API, because they arrived over HTTP.
     var certificate: PeerCertificate? {
         if case .socket(let connection) = carrier { connection.peerCertificate } else { nil }
     }

@@ -6,7 +6,7 @@ extension GRPCSession {
     /// The most that the calls of one connection take, however much room there is. They are all ended when it closes.
     private static let callBytesMax = 768 << 20
 
-    /// Whether so much of the connection's output waits that more of it has to wait for memory.
+    /// Whether so much of the connection's output is unread that further output has to wait for memory.
     var hasUnreadOutput: Bool { account.taken[.responses] > SocketStall.bytesMin }
 
     var postponement: ResponseBackpressure.Postponement? {

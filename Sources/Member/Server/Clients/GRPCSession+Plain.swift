@@ -7,7 +7,8 @@ internal import Services
 extension GRPCSession {
     func beginExchange(_ call: CallID, endStream: Bool) {
         guard let fields = transport.fields(of: call) else { return }
-        // gRPC calls are postponed instead. A refused stream was not applied (RFC 9113 §8.7).
+        // Refuse the stream, which tells the client that it was not applied (RFC 9113 §8.7). gRPC calls are postponed
+        // instead.
         if member.host.memory.isShort, postponement != nil { return transport.reset(call, .refusedStream) }
         let exchange = HTTPSession(
             PlainExchange(self, call, fields, member.httpLimits), of: self, scope: scope, member: member)

@@ -29,7 +29,8 @@ extension GRPCSession {
         markDirty()
     }
 
-    /// Large responses leave room for the messages of streams, and the largest one does not count, as for those.
+    /// Large responses must leave room for the messages of streams. As for streams, the largest queue of the connection
+    /// does not count.
     func hasRoom(forResponseOf bytes: Int) -> Bool {
         guard postponement != .untilNextTurn else { return false }
         let (all, others) = (transport.queuedBytes, transport.queuedBytesBesideLargest())
@@ -81,7 +82,7 @@ extension GRPCSession {
         while postponement == nil, let next = postponed.reads.popFirst() {
             if transport.progress(of: next.call) != nil { member.host.resume(next.read, Call(self, next.call)) }
         }
-        // While memory is short the rest waits. This session is looked at in every turn, and ticks cause turns.
+        // While memory is short the rest waits. This session is checked again in every turn, and ticks cause turns.
         while postponement == nil, !member.host.memory.isShort, let next = postponed.lists.popFirst() {
             if transport.progress(of: next.call) != nil { member.host.resume(next.read, Call(self, next.call)) }
         }
@@ -123,7 +124,8 @@ extension GRPCSession {
         for call in isCrowded ? stalled.forOwn : stalled.forOthers { cutShort(call) }
     }
 
-    /// Everything that was overwritten since such a stream began stays in memory for it.
+    /// Ends the streams that keep an old state of the store. Everything that was overwritten since such a stream began
+    /// stays in memory for it.
     private func endStreamsThatKeepState() {
         for call in streams.keys.sorted() where streams[call]?.keepsState == true {
             endStream(call, .cannotKeepState)

@@ -42,7 +42,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     var stalledAt: Instant?
     /// The link whose calls this session serves, if its client speaks JSON.
     weak var jsonLink: JSONLink? { didSet { isOfJSONClient = true } }
-    /// Reading a weak reference costs more than a response.
+    /// Whether `jsonLink` is set. It is cached, because reading a weak reference costs more than a response.
     private(set) var isOfJSONClient = false
 
     init(
@@ -74,7 +74,8 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         member.metrics.clientBytesReceived &+= UInt64(bytes.count)
         var input = bytes
         poll(&input)
-        // Calls that have only begun cause no output, and the next connection must not get their memory too.
+        // Count now: calls that have only begun cause no output, and their memory must not be granted to the next
+        // connection too.
         countHeld()
     }
 
@@ -122,7 +123,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
         guard !hasLeft else { return }
         hasLeft = true
         member.backlog.replace(backlogBytes, with: 0)
-        // A service may keep a call, and so this session.
+        // Release the memory now, because a service may keep a call, and with it this session.
         (backlogBytes, memory.calls.bytes, memory.requests.bytes) = (0, 0, 0)
         (memory.responses.bytes, memory.socket.bytes, reservations) = (0, 0, nil)
         member.ended(self)
@@ -293,7 +294,7 @@ final class GRPCSession: ConnectionHandler, CallConnection {
     func checkDeadlines(now: Instant) {
         guard !hasEnded else { return }
         transport.checkDeadlines(now: now.nanoseconds)
-        // A connection thread rejects calls by the last limit that it was given.
+        // Update the limit, because a connection thread rejects calls by the last one that it was given.
         countHeld()
         for call in exchanges.keys.sorted() { exchanges[call]?.checkDeadlines(now: now) }
         endStalledCalls()

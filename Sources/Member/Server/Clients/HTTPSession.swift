@@ -110,7 +110,8 @@ final class HTTPSession: ConnectionHandler, JSONClient {
         carryOut(machine.receive(bytes, now: member.loop.now.nanoseconds))
     }
 
-    /// The member has no memory for what is arriving. Its bytes no longer count, so they must be freed before the connection has closed.
+    /// Rejects the request that is arriving, because the member has no memory for it. Its bytes are no longer counted,
+    /// so they must be freed now and not when the connection closes.
     private func refuse(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
         if let socket {
             socket.refuse()

@@ -78,7 +78,8 @@ final class PlainExchange {
         return request
     }
 
-    /// A body has as long as over HTTP/1.1. One that never ends would keep memory that all JSON requests share.
+    /// Applies the same time limit to a body as over HTTP/1.1. A body that never ends would keep memory that all JSON
+    /// requests share.
     func expire(now: Instant) {
         guard let bodyBegan, now.nanoseconds - bodyBegan.nanoseconds >= limits.nanoseconds(forBody: request.body.count)
         else { return }

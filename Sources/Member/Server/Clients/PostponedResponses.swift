@@ -6,7 +6,7 @@ internal import Services
 struct PostponedResponses {
     /// Reads that have not started.
     var reads = Queue<(call: CallID, read: () throws(RequestError) -> Void)>()
-    /// The same for those whose responses may be large.
+    /// Reads that have not started, and whose responses may be large.
     var lists = Queue<(call: CallID, read: () throws(RequestError) -> Void)>()
     /// Streams that continue in a later turn.
     var streams = Queue<CallID>()

@@ -5,7 +5,7 @@ struct SessionTable {
 
     var grpc: [UInt32: GRPCSession] = [:]
     var web: [UInt32: HTTPSession] = [:]
-    /// Those that have output in this turn.
+    /// The sessions that have output in this turn.
     var dirty: [GRPCSession] = []
     private var lastNumber = firstNumber
 

@@ -117,7 +117,7 @@ final class ConnectionThread {
     var batch = OutboundBatch()
     fileprivate let channel: ThreadChannel
     fileprivate var sessions = IntegerMap<Served>()
-    /// With those whose protocol is not known yet.
+    /// The number of connections, including those whose protocol is not known yet.
     fileprivate var connectionCount = 0
     private var thread: SystemThread?
 
@@ -144,7 +144,7 @@ final class ConnectionThread {
         guard !batch.isEmpty else { return }
         var next = OutboundBatch()
         swap(&next, &batch)
-        // The next turn probably has about as much.
+        // Reserve capacity, because the next turn probably has about as many commands.
         if next.commands.count > 4 {
             batch.commands.reserveCapacity(min(next.commands.count, 1_024))
             batch.bytes.reserveCapacity(min(next.bytes.count, 64 << 10))

@@ -48,7 +48,7 @@ final class ConnectionWorker: @unchecked Sendable {
     ) throws(SystemError) {
         (self.methods, self.sentBytesMax) = (methods, sentBytesMax)
         self.limits = limits
-        // `ThreadedTransport` has accepted a message before it arrives here.
+        // The worker rejects no messages, because `ThreadedTransport` has already accepted them.
         self.limits.transport.rejectsData = false
         var loopLimits = LoopLimits()
         loopLimits.descriptorsWithLargeBuffers = member.limits.descriptorsWithLargeBuffers
@@ -76,7 +76,8 @@ final class ConnectionWorker: @unchecked Sendable {
 
     private var isMemberBehind: Bool { sent.bytes.load(ordering: .relaxed) + batch.memoryBytes > sentBytesMax }
 
-    /// Whether a connection that has just been read must pause. Its own credit does not bound the sum of many connections.
+    /// Whether a connection that has just been read must pause. The credit of each connection does not limit the sum of
+    /// many connections.
     var throttles: Bool { isMemberBehind || !withInput.isEmpty }
 
     /// Calls ``ThreadedConnection/endThrottling()`` later: in turn if the connection has input, else as soon as there is room.
@@ -161,7 +162,7 @@ private final class ReturningConnection: ConnectionHandler {
 
     func received(_ bytes: UnsafeRawBufferPointer, on connection: Reactor.Connection) { input += bytes }
 
-    /// The member's loop reads the end of the input again.
+    /// Nothing to do: the member's loop sees the end of the input when it reads the socket again.
     func peerFinished(_ connection: Reactor.Connection) {}
 
     func closed(_ connection: Reactor.Connection, _ reason: CloseReason) {}

@@ -5,7 +5,8 @@ internal import Reactor
 internal import Synchronization
 internal import TLS
 
-/// What one turn of a connection thread has for the member's loop. The bytes of all messages share one allocation.
+/// The events that one turn of a connection thread sends to the member's loop. The bytes of all messages share one
+/// allocation.
 ///
 /// Unchecked, because the thread changes a batch only before it sends it, and the member's loop only reads it.
 final class InboundBatch: @unchecked Sendable {
@@ -18,7 +19,7 @@ final class InboundBatch: @unchecked Sendable {
         var method: Int
         var begunAt: UInt64
         var deadline: UInt64?
-        /// Nil if the member reads none of them.
+        /// The header fields; nil if the member reads none of them.
         var fields: HeaderList?
     }
 
@@ -83,7 +84,7 @@ final class InboundBatch: @unchecked Sendable {
         storage.deallocate()
     }
 
-    /// With the calls that its events may have begun, which the member's loop has not counted yet.
+    /// Includes the calls that the batch's events may have begun, which the member's loop has not counted yet.
     var memoryBytes: Int { storage.count + events.count * GRPC.Limits.callBytes }
 
     /// Counts the batch until it is freed. Call this when it is complete.

@@ -3,7 +3,7 @@ internal import HPACK
 internal import HTTP2
 internal import Reactor
 
-/// What one turn of the member's loop has for a connection thread.
+/// The commands that one turn of the member's loop sends to a connection thread.
 struct OutboundBatch: Sendable {
     /// The operations of ``CallTransport``, unless they have a comment.
     enum Command: Sendable {

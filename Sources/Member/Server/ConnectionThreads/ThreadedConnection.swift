@@ -93,7 +93,7 @@ final class ThreadedConnection: ConnectionHandler {
                 forward(.plainRequest(head, endStream: endStream))
             case .content(let call, let bytes, let isLast): forward(.content(call, batch.keep(bytes), isLast: isLast))
             case .cancelled(let call):
-                // Frees its place at once: a client at its limit of streams may begin the next call in the same bytes.
+                // Free the stream at once: a client at its limit of streams may begin the next call in the same bytes.
                 transport.finish(call, Status(.cancelled), trailing: Metadata())
                 forward(.cancelled(call))
             case .writable(let call): if confirming.remove(call) != nil { forward(.confirmed(call)) }
@@ -116,7 +116,7 @@ final class ThreadedConnection: ConnectionHandler {
 
     // MARK: From the member
 
-    /// - Parameter bytes: those of the command's batch.
+    /// - Parameter bytes: the bytes of the command's batch.
     func carryOut(_ command: OutboundBatch.Command, _ bytes: UnsafeRawBufferPointer) {
         responseBytes += command.bytes
         markDirty()

@@ -271,8 +271,9 @@ final class ThreadedTransport: CallTransport {
         guard let open = self[call] else { return true }
         let (most, others) = (limits.transport.sendQueueBytesMax, queuedBytesBesideLargest())
         if open.unconfirmed <= most, others <= most { return true }
-        // A direct transport accepts what it can write at once, so that stalled streams do not stop the others.
-        // Only the thread knows the windows, so here one frame of a stream that has kept up is accepted, up to twice the limit.
+        // A direct transport accepts what it can write at once, so that stalled streams do not stop the others. Here
+        // only the thread knows the flow-control windows. So accept one frame of a stream that has kept up, until twice
+        // the limit is queued.
         return messageBytes <= Self.frameBytes && open.unconfirmed <= limits.transport.streamQueueBytesMax
             && others <= 2 * most
     }
@@ -301,7 +302,7 @@ final class ThreadedTransport: CallTransport {
 
     var hasMoreOutput: Bool { false }
     func endTurn() -> Bool { misuse != nil }
-    /// The thread checks them.
+    /// Does nothing, because the connection thread checks the deadlines.
     func checkDeadlines(now: UInt64) {}
     func shutDown() { send(.shutDown) }
 

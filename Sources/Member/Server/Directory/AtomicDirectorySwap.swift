@@ -27,7 +27,7 @@ enum AtomicDirectorySwap {
         try directory.createDirectory(making)
     }
 
-    /// The same without the files of an earlier attempt.
+    /// Like ``begin(in:)``, but removes the files of an earlier attempt.
     static func beginAnew(in directory: borrowing Directory) throws(SystemError) -> Directory {
         let new = try begin(in: directory)
         for item in try new.items() { try new.removeTree(item) }
@@ -71,7 +71,7 @@ enum AtomicDirectorySwap {
         let new = try directory.createDirectory(ready)
         let kept = try new.items().first { $0.kind == .directory }?.name
         for item in try directory.items() where belongsToMember(item) {
-            // Without a log, a first start has left them.
+            // Without a log there is nothing to keep: these files are left from an unfinished first start.
             guard let kept else {
                 try directory.remove(item.name)
                 continue
@@ -79,7 +79,7 @@ enum AtomicDirectorySwap {
             do {
                 try directory.rename(item.name, to: "\(ready)/\(kept)/\(item.name)")
             } catch {
-                // etcd's log may have a disk of its own. It stays, and nothing reads it.
+                // etcd's log directory may be a mount point. It then stays, and nothing reads it.
                 guard error.errno == .busy, item.name == MemberFolder.etcdLogName else { throw error }
             }
         }

@@ -2,9 +2,10 @@ internal import ServerConfiguration
 
 /// Finds data in the directory that etcd or an earlier release chooses with the same settings.
 ///
-/// A member would otherwise start anew in an empty directory beside its data, and the operator would not notice before the data is missed.
+/// A member would otherwise start without data in an empty directory beside its data, and the operator would not notice
+/// before the data is missed.
 enum FormerDirectory {
-    /// Why a member must not start in the directory of its settings; nil if it may.
+    /// Why the member must not start in the directory that its settings select; nil if it may.
     @_optimize(none)
     static func rejectionReason(
         for directory: String, of request: SettingsRequest, _ file: ConfigurationFile?
@@ -33,7 +34,8 @@ enum FormerDirectory {
             && MemberFolder.isFirstStart(in: directory)
     }
 
-    /// The same for the directory that `ETCD_` variables select, which the first release ignored.
+    /// Why the member must not start in the directory that `ETCD_` variables select, which the first release ignored;
+    /// nil if it may.
     static func rejectionReason(for directory: String, insteadOf former: String) -> String? {
         guard leavesData(in: former, for: directory) else { return nil }
         return """

@@ -3,8 +3,8 @@ internal import Observability
 internal import ServerConfiguration
 internal import Storage
 
-/// Where a member's files are: in `member/`, which runbooks for etcd delete or swap. Earlier releases put them into the data directory itself,
-/// and those stay there.
+/// Where a member's files are: in `member/`, which runbooks for etcd delete or swap. Earlier releases put the files
+/// into the data directory itself, and such files stay there.
 enum MemberFolder {
     static let name = "member"
     /// The directories of etcd in `member/`.
@@ -86,14 +86,15 @@ enum MemberFolder {
         item.name == DurableLog.pointerFile.name && item.size <= DurableLog.pointerFile.bytes.count
     }
 
-    /// Leaves files at which other programs stop, instead of starting with an empty store. The member does not need them, so errors are ignored.
+    /// Creates marker files that make other programs fail here, instead of starting with an empty store. The member
+    /// does not need them, so errors are ignored.
     ///
-    /// etcd fails where it finds a file in the place of its directory `member/snap`, or of `proxy`, which its v2 proxy had.
+    /// etcd fails if it finds a file in place of its directory `member/snap`, or of `proxy`, which its v2 proxy used.
     static func protect(_ folder: String, in dataDirectory: String) {
         guard folder != dataDirectory else { return keepEtcdOut(ofDataDirectory: folder) }
         keepEtcdOut(of: folder)
         create(DurableLog.pointerFile.name, DurableLog.pointerFile.bytes, in: dataDirectory)
-        // So that etcd can start there when its own `member/` is put back.
+        // Remove the outer marker, so that etcd can start here when its own `member/` is put back.
         letEtcd(intoDataDirectory: dataDirectory)
     }
 

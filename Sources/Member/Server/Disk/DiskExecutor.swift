@@ -52,7 +52,8 @@ final class DiskExecutor: Sendable {
         case .rename(_, let from, let to):
             forget(from)
             forget(to)
-            // The earlier segments are flushed when a new one gets its name. A long log would otherwise keep many files open.
+            // Close the earlier segments, which are flushed by the time a new one gets its name. A long log would
+            // otherwise keep many files open.
             if to.isSegment { files.withLock { $0 = $0.filter { !$0.key.isSegment } } }
             try directory.rename(from.rawValue, to: to.rawValue)
         case .flushDirectory:

@@ -54,7 +54,8 @@ enum ForceNewCluster {
         }
     }
 
-    /// Call this when the log is read. If the new cluster has grown, the flag may be left over, or that cluster may be lost too. Only the operator knows.
+    /// Call this when the log is read. It fails if the flag is set although the new cluster has grown: the flag may be
+    /// left over, or that cluster may be lost too, and only the operator knows which.
     static func checkIsAlone(in configuration: Configuration, _ settings: ServerSettings, folder: String)
         throws(StartError)
     {

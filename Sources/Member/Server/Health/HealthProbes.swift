@@ -27,7 +27,8 @@ struct HealthProbes: MemberPart {
         }
         host.submit(.read, deadline: loop.now + Self.probeTimeout, needsFloor: true) { [self] reply in
             switch reply {
-            // For Kubernetes, whose services and drains need ready pods also while the cluster is a mirror.
+            // A mirror is ready only if the request excludes `migration`. That option is for Kubernetes, whose services
+            // and drains need ready pods even while the cluster is a mirror.
             case .readable
             where host.condition.unmet.contains(.noMigration) && !request.queryValues("exclude").contains("migration"):
                 facts.linearizableRead = .failed(

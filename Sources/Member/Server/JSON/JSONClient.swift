@@ -7,7 +7,8 @@ internal import TLS
 /// A client of the JSON API. It receives the responses of one call at a time.
 protocol JSONClient: AnyObject {
     var peer: SocketAddress { get }
-    /// It is no login here: a browser sends its certificate for any web page.
+    /// The client's certificate. It does not count as a login here, because a browser sends its certificate for any web
+    /// page.
     var certificate: PeerCertificate? { get }
     /// Whether the client reads less than it is sent.
     var isCongested: Bool { get }

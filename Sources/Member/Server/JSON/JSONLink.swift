@@ -50,7 +50,7 @@ final class JSONLink {
     private struct Exchange {
         var call: CallID
         var method: AnyMethod
-        /// Whether the client may take its certificate for a login.
+        /// Whether the client has a certificate but no auth token, and so may believe that it is logged in.
         var hasOnlyCertificate: Bool
         var hasBegun = false
         /// The response of a method that has only one.
@@ -86,7 +86,7 @@ final class JSONLink {
 
     // MARK: From the HTTP connection
 
-    /// Whether the call ends when its client disconnects. That is so for calls without a time limit.
+    /// Whether the call ends when its client disconnects, which is true of calls without a time limit.
     var endsWithClient: Bool {
         switch (current?.method ?? held?.request.method)?.shape {
         case nil, .unary: false
@@ -167,7 +167,7 @@ final class JSONLink {
     /// Whether a call that stays open accepts further requests.
     enum Room {
         case hasRoom
-        /// None before ``JSONClient/maySendMore()`` is called.
+        /// The call accepts no request until ``JSONClient/maySendMore()`` is called.
         case isFull
         /// The last request was not accepted.
         case isOver
@@ -358,7 +358,7 @@ final class JSONLink {
         switch result {
         case .success(let json) where exchange.method.streaming == .unary: current?.result = json
         case .success(var json):
-            // A watch has its error in a response.
+            // Replace the text here too, because a watch reports its error in a response.
             if exchange.hasOnlyCertificate {
                 json.replace(EtcdError.userEmpty.message.utf8, with: Self.needsToken.utf8)
             }
@@ -381,7 +381,7 @@ final class JSONLink {
         guard let exchange = current, exchange.call == call else { return }
         let needsToken = exchange.hasOnlyCertificate && status.message == EtcdError.userEmpty.message
         var rejection = JSONAPIError(code: status.code.rawValue, message: needsToken ? Self.needsToken : status.message)
-        // The call has begun, so only the member can say that it was not applied.
+        // The call has begun, so its outcome is unknown unless the member reports that it was not applied.
         func trailer(_ name: String) -> String? { trailers.first(name).map { String(decoding: $0, as: UTF8.self) } }
         rejection.outcome = trailer("holdfast-outcome") ?? RequestError.Outcome.unknown.rawValue
         (rejection.errorClass, rejection.rejectsAttempt) = (

@@ -41,7 +41,8 @@ extension MemberServer {
         }
     }
 
-    /// The same for all connections. A body may contain a gRPC message of the maximum size, encoded as base64.
+    /// The limits are the same for all connections. A body may contain a gRPC message of the maximum size, encoded as
+    /// base64.
     var httpLimits: HTTP1Limits {
         var limits = HTTP1Limits()
         limits.bodyBytesMax = grpcLimits.messageBytesMax / 3 * 4 + MemberOptions.requestOverheadBytes

@@ -183,7 +183,7 @@ final class WebSocketSession: JSONClient {
         end(rejection?.closeCode ?? .normal, outcome: rejection?.outcome)
     }
 
-    /// The reason of the close frame has what `Holdfast-Outcome` has over HTTP.
+    /// The reason of the close frame carries the outcome, as `Holdfast-Outcome` does over HTTP.
     private func end(_ code: WebSocketCloseCode, outcome: String? = nil) {
         guard machine.isOpen else { return }
         send(machine.close(code, outcome ?? ""))

@@ -1,8 +1,8 @@
 internal import Bytes
 internal import Raft
 
-/// What a member responds to information requests on its peer port.
-/// A joining member finds itself in it by its peer URLs, and a member whose log is behind finds the present addresses of the others.
+/// A member's response to information requests on its peer port. A joining member finds itself in it by its peer URLs,
+/// and a member whose log is behind finds the current addresses of the others.
 ///
 ///     cluster 8 · commit index 8 · count of started members · their IDs · configuration        big-endian, counts and IDs as varints
 struct ClusterInfo: Hashable {

@@ -9,7 +9,8 @@ struct FormerPeerURLs: Sendable {
     static let fileName = "former-peer-urls"
 
     private var current: [Configuration.Address] = []
-    /// Where the last link to each peer was made. A member that catches up passes URLs that were never right, or are no longer.
+    /// The URLs at which each peer was last reached. They are needed because a member that catches up replays URLs that
+    /// never worked, or no longer do.
     private var reached: [MemberID: [String]] = [:]
     private(set) var former: [MemberID: [String]] = [:]
 
@@ -50,7 +51,7 @@ struct FormerPeerURLs: Sendable {
         follow(current)
     }
 
-    /// Waits for the disk.
+    /// Writes the file, and blocks until it is on disk.
     func store(in folder: String) throws(SystemError) {
         let lines = former.keys.map { line(of: $0) + "\n" }
         try Directory.open(folder).replace(

@@ -11,15 +11,16 @@ internal import ServerConfiguration
 
 /// Listens on the peer URLs of a member that is about to found a cluster alone.
 ///
-/// The first member of a cluster that has grown still has the flags of a single member. If it loses its disk, it knows no peer that it could ask.
-/// But its former peers keep dialing it.
+/// The first member of a cluster that has grown still has the flags of a single member. If it loses its disk, it knows
+/// no peer that it could ask, and would found a second cluster. But its former peers keep dialing it, which reveals the
+/// existing cluster.
 final class FormerPeerListener {
-    /// Longer than the longest pause between two attempts of a peer.
+    /// How long to listen: longer than the longest pause between two attempts of a peer.
     private static let duration = TransportLimits().backoffLast * 3 / 2
 
     private let loop: EventLoop
     private let links: PeerLinks
-    /// Gets the member that has called, or nil. The ports are closed by then.
+    /// Gets the member that has dialed this one, or nil. The ports are closed by then.
     private let completion: (PeerIdentity?) -> Void
     private var timer: TimerID?
 
@@ -36,7 +37,7 @@ final class FormerPeerListener {
         #if Mutations
             if hasMutation(.foundsWithoutListening) { end(after: .zero, caller: nil) }
         #endif
-        // The links cannot be closed while they call this.
+        // End in a later turn, because the links cannot be closed while they call this.
         links.observeCaller = { [unowned self] in end(after: .zero, caller: $0) }
     }
 
@@ -56,9 +57,10 @@ final class FormerPeerListener {
     }
 }
 
-/// The file that records that another cluster has this member's peer URL. With it the member can only join.
+/// The file that records that another cluster has this member's peer URL. With this file the member can only join.
 ///
-/// A supervisor starts the member again and again. Sooner or later the former peers would be down at such a start, and the member would serve.
+/// A supervisor restarts the member again and again. Without the file, the former peers would sooner or later be down
+/// at such a start, and the member would found a second cluster.
 enum FormerPeersMarker {
     static let name = "former-peers"
 

@@ -34,7 +34,7 @@ enum Founding {
         return origin
     }
 
-    /// Makes an empty folder that of an initial member.
+    /// Initializes an empty folder for an initial member.
     @_optimize(none)
     static func found(
         as origin: MemberIdentity, in directory: borrowing Directory, _ settings: ServerSettings,
@@ -65,7 +65,8 @@ enum Founding {
         try finish(as: origin, beside: origin, settings)
     }
 
-    /// Deletes the file, once the directory has the log that was made for it. The member must not take part before.
+    /// Deletes the founding file, once the directory has the log that was created from it. The member must not take
+    /// part in the cluster before that.
     @_optimize(none)
     static func finish(as founder: MemberIdentity, beside stored: MemberIdentity, _ settings: ServerSettings)
         throws(StartError)
@@ -93,7 +94,8 @@ enum Founding {
 
     /// Why the flags must not found a cluster in their data directory; nil if they may.
     ///
-    /// Nothing in an empty directory shows that the same command has used another one. Installers that run `etcd` fix the working directory.
+    /// A relative path is the risk: nothing in an empty directory shows that the same command has used another one
+    /// before. Installers that run `etcd` fix the working directory.
     @_optimize(none)
     static func rejectionReason(for settings: ServerSettings, as dialect: ServeDialect) -> String? {
         let path = settings.dataDirectory

@@ -11,7 +11,8 @@ internal import ServerConfiguration
 ///           ▲                 │ no peer knows it yet
 ///           └──── a pause ◄───┘──── timeout: end
 ///
-/// A peer may not have applied yet that this member was added, although the command has succeeded. Hence the repetition.
+/// A peer may not have applied yet that this member was added, although the command has succeeded. That is why the
+/// probe retries.
 final class JoinProbe {
     enum Outcome {
         case joined(MemberIdentity)
@@ -99,7 +100,7 @@ final class JoinProbe {
         pause = loop.schedule(after: Self.pauseBetweenRounds) { [weak self] in self?.begin() }
     }
 
-    /// There may be no cluster at all.
+    /// Ends the probe. The message mentions founding, because there may be no cluster at all.
     private func giveUp(_ reason: String) {
         end(
             .rejected(

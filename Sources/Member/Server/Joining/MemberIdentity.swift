@@ -14,17 +14,20 @@ internal import ServerConfiguration
 /// and the ID of a member that was added to a cluster cannot be derived from flags.
 struct MemberIdentity: Hashable {
     enum Way: UInt8, Hashable {
-        /// It is an initial member of the cluster.
+        /// The member is an initial member of the cluster.
         case bootstrapping = 1
-        /// It was added to an existing cluster.
+        /// The member was added to an existing cluster.
         case joining = 2
-        /// It continued alone after its cluster was lost. The ID of the new cluster cannot be derived from flags.
+        /// The member continued alone after its cluster was lost. The ID of the new cluster cannot be derived from
+        /// flags.
         case forced = 3
-        /// It is an initial member of a cluster that was restored. The ID of the cluster also depends on the data.
+        /// The member is an initial member of a cluster that was restored. The ID of the cluster also depends on the
+        /// data.
         case restored = 4
-        /// Its data and the list of members are from a data directory of etcd.
+        /// The member's data and the list of members are from a data directory of etcd.
         case imported = 5
-        /// It is an initial member by a ``ServerConfiguration/FoundingFile``, which may have another token and list than the flags.
+        /// The member was founded from a ``ServerConfiguration/FoundingFile``, which may have another cluster token and
+        /// member list than the flags.
         case founded = 6
     }
 
@@ -49,8 +52,8 @@ struct MemberIdentity: Hashable {
         self.configuration = configuration
     }
 
-    /// The ID of a cluster that begins with this state. Members of the cluster that the state is from know each other by another one,
-    /// also if the flags are the same.
+    /// The ID of a new cluster that begins with this state. It differs from the ID of the cluster that the state is
+    /// from, even if the flags are the same.
     static func clusterID(from other: UInt64, beginningWith state: CoordinationState) -> UInt64 {
         #if Mutations
             if hasMutation(.restoreKeepsClusterID) { return other }

@@ -12,13 +12,13 @@ internal import Storage
 
 /// Determines this member's identity: from its directory, from its flags, or from the existing members.
 extension MemberStartup {
-    /// What a member does before it reads its log.
+    /// What a member must do before it reads its log.
     enum Beginning {
-        /// Nothing: its directory has its identity.
+        /// Nothing, because the identity is stored in the directory.
         case known(MemberIdentity)
-        /// It asks the other members for its identity.
+        /// Ask the other members for the identity.
         case joining
-        /// It listens for former peers, and founds a cluster with this identity if none calls.
+        /// Listen for former peers, and found a cluster with this identity if none dials this member.
         case foundingAlone(MemberIdentity)
     }
 
@@ -47,7 +47,8 @@ extension MemberStartup {
         try PeerURLComparison.check(settings, log)
         guard let origin = founder ?? (settings.clusterState == .new ? listed : nil) else { return .joining }
         try FormerPeersMarker.check(in: directory)
-        // Several initial members wait for each other, and one that has data stops the others.
+        // Only a single member needs to listen: several initial members wait for each other, and one that has data
+        // stops the others.
         if origin.configuration.members.count == 1, settings.hasChosenPeerURL { return .foundingAlone(origin) }
         try Founding.found(as: origin, in: directory, settings, limits, log)
         return .known(origin)
@@ -124,7 +125,8 @@ extension MemberStartup {
         {
             try Self.keep(origin, in: directory)
         }
-        // Restored alone on each of three machines, such members would serve as three clusters.
+        // Detect a member that was restored as a cluster of one. Three such members would serve as three separate
+        // clusters.
         let isRestored = node.raft.lastTerm.number == 0 && node.raft.lastIndex.position > 0
         if isRestored, origin.way == .bootstrapping || origin.way == .restored,
             node.raft.configuration.addresses.count == 1,
@@ -208,7 +210,7 @@ extension MemberStartup {
             }
         }
         self.search = search
-        // Begins within the loop, which can only be stopped while it runs.
+        // Begin within the loop, because the loop can only be stopped while it runs.
         process.loop.schedule(after: .zero) { search.begin() }
     }
 

@@ -14,7 +14,8 @@ final class PeerAddressSearch: MemberPart {
     private var lookup: PeerAddressLookup?
     private var nextLookup = Instant(nanoseconds: 0)
 
-    /// The last peer that has reached this member, which has no link back. All addresses in the log may be outdated.
+    /// The last peer that has connected to this member while this member cannot reach it. All addresses in the log may
+    /// be outdated.
     private var caller: Configuration.Address?
 
     /// The new addresses of peers whose links still use a former one.
@@ -32,10 +33,11 @@ final class PeerAddressSearch: MemberPart {
         if !member.knownConfiguration.addresses.contains(where: { $0.member == peer }) { begin() }
     }
 
-    /// For this member's report. A member that has joined since the update knows no former URL by itself.
+    /// The former URLs in use, for this member's report. A member that has joined since the update does not know them
+    /// otherwise.
     var formerURLsInUse: [String] { peersAtFormerURL.map { member.formerURLs.line(of: $0.member) } }
 
-    /// Also dials unreachable peers where another member reaches them.
+    /// Records the former URLs that another member reports, and dials unreachable peers there too.
     @_optimize(none)
     func note(formerURLsInUse lines: [String]) {
         for line in lines {
@@ -56,7 +58,8 @@ final class PeerAddressSearch: MemberPart {
         }
     }
 
-    /// Call this once a second. A link is kept while it works, so it does not show whether the new URL works too.
+    /// Probes the new URLs; call this once a second. A link is kept while it works, so it does not show whether the new
+    /// URL works too.
     @_optimize(none)
     func tryNewURLs() {
         responding.formIntersection(peersAtFormerURL)

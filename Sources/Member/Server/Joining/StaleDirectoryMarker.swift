@@ -4,10 +4,11 @@ internal import Replica
 
 /// The file that marks a data directory which the other members rejected as an older copy.
 ///
-/// They know a member's processes by their incarnation, which each start raises. If a supervisor started a rejected directory again and again,
-/// that directory would soon pass for a later process than the latest, whose votes and entries it lacks.
-/// So the file stores the incarnation that was rejected, and later starts use that one again. The directory is accepted if the others
-/// have no later process on record, for example because they had only seen a copy of it that never took part. Then the file is removed.
+/// The members identify a member's processes by their incarnation, which each start raises. If a supervisor started a
+/// rejected directory again and again, that directory would soon have a higher incarnation than the member's real
+/// directory, whose votes and entries it lacks. So the file stores the incarnation that was rejected, and later starts
+/// use that one again. The directory is accepted if the others have no later process on record, for example because
+/// they had only seen a copy of it that never took part. Then the file is removed.
 enum StaleDirectoryMarker {
     static let name = "outdated"
 

@@ -1,13 +1,16 @@
 internal import Raft
 internal import Replica
 
-/// Saves the message that only reports the commit index, if no client waits at its follower. The next append has that index too.
+/// Delays a message that only reports the commit index, if no client waits at its follower. The message is usually
+/// never sent, because the next append has that index too.
 ///
-/// A follower reports with each acknowledgement whether it has clients. Raft tolerates late and lost messages, so no safety depends on this.
+/// A follower reports with each acknowledgement whether it has clients. Raft tolerates late and lost messages, so no
+/// safety depends on this.
 struct DelayedCommits {
     /// How long a message waits for an append.
     static let delay = Duration.milliseconds(1)
-    /// A follower should apply larger entries at once, because they would delay its next flush.
+    /// After a larger append the commit index is not delayed: a follower should apply large entries at once, or they
+    /// would delay its next flush.
     static let appendBytesMax = 4 << 10
 
     private struct Follower {
@@ -16,7 +19,7 @@ struct DelayedCommits {
         var delayed: PeerEnvelope?
     }
 
-    /// Those whose last message was an acknowledgement without clients.
+    /// The followers whose last message was an acknowledgement that reported no clients.
     private var idle: [Follower] = []
 
     var isEmpty: Bool { idle.allSatisfy { $0.delayed == nil } }
@@ -29,7 +32,7 @@ struct DelayedCommits {
         return idle.remove(at: place).delayed
     }
 
-    /// Returns whether it has taken the message. It replaces an earlier one.
+    /// Returns whether the message is delayed. It replaces an earlier delayed one.
     mutating func delay(_ envelope: PeerEnvelope) -> Bool {
         guard envelope.isCommitIndex, let place = idle.firstIndex(where: { $0.id == envelope.to }),
             idle[place].hasSmallEntries
@@ -53,7 +56,8 @@ struct DelayedCommits {
 }
 
 extension PeerEnvelope {
-    /// Before the first read of a term, this is also true of the regular heartbeats.
+    /// Whether the message only reports the commit index. Before the first read of a term, this is also true of the
+    /// regular heartbeats.
     var isCommitIndex: Bool {
         guard case .raft(let message) = message, case .heartbeat(_, _, round: 0) = message.body else { return false }
         return true

@@ -59,7 +59,7 @@ extension MemberServer {
         return next.lease.deadline <= node.clusterTime(at: loop.now)
     }
 
-    /// Whether all that ends by the time of an entry has seen the jump.
+    /// Whether a log entry has recorded the jump, so that everything that expires by the time of an entry has seen it.
     fileprivate var hasLoggedTime: Bool {
         let node = host.node
         return !node.state.hasDeadlines || node.clusterTime(at: loop.now) < node.state.time + 500_000_000

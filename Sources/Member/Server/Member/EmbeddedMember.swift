@@ -50,7 +50,8 @@ public final class EmbeddedMember {
         settings.listenPeerURLs = [nowhere]
         settings.initialCluster = InitialCluster(token: "test", members: [.init(name: "m0", peerURLs: [nowhere])])
         settings.heartbeatMilliseconds = 50
-        // A leader steps down if one flush to disk takes longer than this. On a busy machine that happens now and then.
+        // A leader steps down if one flush to disk takes longer than this. With a shorter timeout that would happen now
+        // and then on a busy machine.
         settings.electionMilliseconds = 500
         settings.watchProgressMilliseconds = 200
         settings.bcryptCost = 4

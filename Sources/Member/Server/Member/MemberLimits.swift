@@ -12,7 +12,7 @@ package struct MemberLimits: Sendable {
     package var sliceMax = Int.max
     /// Lowers the clients' own part of the memory.
     package var clientBytesMax = Int.max
-    /// Gets the state with which the member starts.
+    /// Receives the state with which the member starts.
     package var observeStart: (@Sendable (CoordinationState) -> Void)?
     /// Gets the committed entries before they are applied, if the replica reports them.
     package var observeEntries: (@Sendable ([Entry]) -> Void)?

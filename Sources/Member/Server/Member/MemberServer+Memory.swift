@@ -3,11 +3,11 @@ internal import Observability
 internal import Reactor
 internal import Services
 
-/// Measures the memory of the process for the ``MemoryLedger``, and closes the accounts that it names.
+/// Measures the memory of the process for the ``MemoryLedger``, and closes the accounts that the ledger selects.
 extension MemberServer {
-    /// A member takes one connection for so many bytes of its limit.
+    /// A member accepts one connection for every so many bytes of its memory limit.
     private static let limitBytesPerConnection = 128 << 10
-    /// So many connections are accepted even when memory is critical, so that probes and operators get through.
+    /// This many connections are accepted even when memory is critical, so that probes and operators get through.
     private static let connectionsWhenCritical = 16
 
     /// Call this at each tick, and when the ledger asks for it.

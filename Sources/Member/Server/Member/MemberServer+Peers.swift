@@ -13,7 +13,7 @@ internal import Services
 extension MemberServer {
     /// A message of a replica. The first byte of its content identifies the message.
     static let replicaFrame = FrameKind(rawValue: 16)
-    /// The same for an acknowledgement of a member at which nothing waits: see ``DelayedCommits``.
+    /// An acknowledgement of a member at which no client waits: see ``DelayedCommits``.
     private static let idleReplicaFrame = FrameKind(rawValue: 22)
     /// A report of the load of partitions.
     private static let loadFrame = FrameKind(rawValue: 20)
@@ -145,7 +145,8 @@ extension MemberServer {
         }
     }
 
-    /// Any connection of a client counts, also one without a call: its next read may be serializable.
+    /// Whether the message acknowledges an append while this member has no clients. Any client connection counts, even
+    /// one without a call, because its next read may be serializable.
     private func isIdleAcknowledgement(_ message: PeerMessage) -> Bool {
         guard sessions.grpc.isEmpty, case .raft(let raft) = message, case .appendAccepted = raft.body else {
             return false

@@ -9,7 +9,7 @@ internal import ServerConfiguration
 internal import Services
 internal import Storage
 
-/// Has the host step the replica at the end of each turn, and carries out the replica's effects.
+/// Makes the host step the replica at the end of each turn, and carries out the replica's effects.
 extension MemberServer {
     func endTurn() {
         connectionThreads?.receive()
@@ -27,14 +27,14 @@ extension MemberServer {
         if host.memory.wantsMeasurement { measureMemory() }
     }
 
-    /// In each turn, so that no entry gets a wrong date after the machine was suspended.
+    /// Do this in each turn, so that no entry gets a wrong date after the machine was suspended.
     private func followTimeOfDay() {
         func differs(_ offset: UInt64) -> Bool {
             guard let timeOfDayOffset else { return true }
             return Int64(bitPattern: offset &- timeOfDayOffset).magnitude > ReplicaNode.timeOfDayToleranceNanoseconds
         }
         guard differs(Clocks.realtime() &- loop.now.nanoseconds) else { return }
-        // The turn may only have been long.
+        // Read both clocks again, because the turn may only have been long.
         let offset = Clocks.realtime() &- Clocks.monotonic()
         guard differs(offset) else { return }
         timeOfDayOffset = offset

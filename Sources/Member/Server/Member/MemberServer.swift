@@ -86,7 +86,7 @@ final class MemberServer {
                 throw StartError("cannot start the threads for backups: \(error)", code: 1)
             }
         }
-        // The limits of connections follow from it.
+        // Measure first, because the limits of connections depend on the memory.
         measureMemory()
         try openPeerPort()
         let threads = settings.connectionThreadCount(cores: process.resources.processors)
@@ -97,7 +97,8 @@ final class MemberServer {
         log.info("ready to serve clients", ["client_urls": .text(clientURLs.joined(separator: ","))])
     }
 
-    /// Why this member does not serve yet; nil if it does. As in etcd, it serves once the cluster has recorded its present incarnation.
+    /// Why this member does not serve yet; nil if it does. As in etcd, it serves once the cluster has recorded its
+    /// current incarnation.
     var obstacle: String? {
         if host.node.state.members[id.rawValue] == host.node.attributes { return nil }
         if !host.node.isAdmitted { return "waiting for the other members of the cluster to start" }

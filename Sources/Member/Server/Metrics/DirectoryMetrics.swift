@@ -23,8 +23,8 @@ struct DirectoryMetrics {
 }
 
 extension ReplicaNode {
-    /// Entries from the end of the log to the last acknowledged one.
-    /// It is at least 1, because that entry may be missing although others are at its index and beyond.
+    /// The number of entries between the end of the log and the last acknowledged entry. After a loss it is at least 1,
+    /// because that entry may be missing although other entries are at its index and beyond.
     var missingEntries: UInt64 {
         guard let lost = lostEntries else { return 0 }
         let (promised, last) = (lost.promised.index.position, raft.lastIndex.position)

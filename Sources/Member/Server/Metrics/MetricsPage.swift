@@ -37,7 +37,7 @@ struct MetricsPage: MemberPart {
             return (ConsumerReport(host.consumerLags()) { _ in true }, host.quotaReports())
         }
         let token = request.value(of: "authorization").map { Array($0.trimmingPrefix("Bearer ").utf8) }
-        // A browser sends its certificate for any web page.
+        // Ignore the certificate of a request from a web page, because a browser sends it for any page.
         let certificate = request.value(of: "origin") == nil ? session.certificate.map(UserCertificate.init) : nil
         return (
             host.consumerReport(token: token, certificate: certificate),
@@ -198,7 +198,7 @@ struct MetricsPage: MemberPart {
             for lag in consumers.named {
                 text.sample(value(lag), [.init("topic", lag.topic), .init("consumer", lag.consumer)])
             }
-            // Without labels, so that alerts fire for any reader.
+            // Report the worst value without labels, so that alerts fire for any reader.
             if let worst = consumers.unnamed.map(value).max() { text.sample(worst, []) }
         }
         text.begin("holdfast_consumer_lag_messages", .gauge, "Stored messages that a consumer has not committed.")

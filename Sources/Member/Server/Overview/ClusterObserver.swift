@@ -11,7 +11,8 @@ struct ClusterObserver {
     static let reportLifetime: Duration = .milliseconds(3_500)
 
     private var reports: [MemberID: (report: MemberReport, at: Instant)] = [:]
-    /// When the last one arrived. This outlasts a lost connection to the member, which says nothing about the other direction.
+    /// When the last report of each member arrived. It is kept when this member's connection to the peer is lost,
+    /// because the other direction may still work.
     private var heardAt: [MemberID: Instant] = [:]
     /// The last ``MemberReport/rewrittenErasure`` of each member. It stays true while the member is down.
     private(set) var rewrittenErasures: [MemberID: UInt64] = [:]

@@ -6,7 +6,7 @@ internal import Observability
 internal import Replica
 internal import Services
 
-/// Where the data of the last erasure still is.
+/// Reports where copies of the last erasure's data still exist.
 extension ClusterReporter {
     /// The folders with a member's former files begin with this. An operator may need them, so no member deletes them.
     static let formerFilesPrefix = "before-"

@@ -23,20 +23,20 @@ final class ClusterReporter: MemberPart {
     private(set) var diskFreeBytes: Int?
     /// The names of the folders with this member's former files.
     private(set) var formerFolders: [String] = []
-    /// Measures both. A file system that hangs must not stop the event loop.
+    /// Measures the disk and lists those folders, because a file system that hangs must not stop the event loop.
     private var thread: WorkerThread?
 
     private var hasReportedOutOfMemory = false
     /// The requests of the last second. Every report has them, because peers count the last one that has arrived.
     private var traffic = TrafficCounts()
-    /// Clients can cause requests for reports, so these have a minimum distance.
+    /// The minimum time between two requests for reports, because clients can cause them.
     private static let requestInterval: Duration = .milliseconds(2)
     private var nextRequestAt = Instant(nanoseconds: 0)
 
     private let began: Instant
     private var unheardSince: [MemberID: Instant] = [:]
 
-    /// A peer that has just started has sent no report yet.
+    /// When the link to each peer was established. A peer that has just started has sent no report yet.
     private var linkedAt: [MemberID: Instant] = [:]
 
     init(_ member: MemberServer) { (self.member, began) = (member, member.loop.now) }
@@ -231,7 +231,7 @@ final class ClusterReporter: MemberPart {
         (report.outOfMemory, report.usage) = (host.isOutOfMemory, host.usageText)
         if let advice = Advice.memory(report) { report.problems.append(Finding(.warning, advice)) }
         report.watchers = UInt64(host.watchers.watcherCount)
-        // Until the first reports can have arrived, nobody is missed.
+        // No peer is listed as unheard until the first reports can have arrived.
         report.listsUnheard = loop.now >= began + ClusterObserver.reportLifetime
         report.unheard = node.raft.configuration.members.filter {
             report.listsUnheard && $0 != id && node.state.members[$0.rawValue] != nil && !observer.hasHeard($0)

@@ -30,12 +30,13 @@ struct RollCall: Equatable {
 
     var encoded: [UInt8] { Array("\(observer.rawValue) \(began.nanoseconds) \(requiredIndex)".utf8) }
 
-    /// Whether the report shows that its sender has run since the roll call began.
+    /// Whether the report shows that its sender was running after the roll call began.
     func counts(_ report: MemberReport, arrivedAt: Instant) -> Bool {
         #if Mutations
             if hasMutation(.checkTrustsOldReports) { return true }
         #endif
-        // A member of 0.3.0 has no echo. Nor has one that does not receive the observer's reports, which is a problem of its own.
+        // A member of 0.3.0 sends no echo. Neither does one that does not receive the observer's reports, which is
+        // reported as a separate problem.
         let cannotEcho = report.sentAt == 0 || report.unheard.contains(observer.rawValue)
         return arrivedAt >= began && (cannotEcho || report.echo >= began.nanoseconds)
     }

@@ -30,7 +30,7 @@ final class LogSink: Sendable {
         }
         guard wasIdle else { return }
         if (try? DetachedThread.start(name: "log") { self.writeWaiting() }) == nil { writeWaiting() }
-        // So a crash does not usually lose the lines before it.
+        // Wait briefly for the write, so that a crash does not usually lose the lines before it.
         flush(milliseconds: 10)
     }
 

@@ -80,7 +80,7 @@ struct MemberOptions {
         options.retainedBytesMax = min(
             max(options.retainedBytesMax, 4 * settings.requestBytesMax), memory.retainedEntries)
         options.retainedStretch = min(options.retainedStretch, memory.retainedEntries / options.retainedBytesMax)
-        // Their memory is that of their clients.
+        // The memory of pending commands is counted for their clients.
         options.commandBytesPendingMax = max(
             min(options.commandBytesPendingMax, options.core.uncommittedBytesMax),
             Self.largestRequestsPending * settings.requestBytesMax)

@@ -30,7 +30,7 @@ final class MemberProcess {
     private var disk: DiskThreads?
     /// Nil once the log is read.
     private var startup: MemberStartup?
-    /// Nil until then.
+    /// Nil until the log is read.
     private(set) var server: MemberServer?
     private let manager: ServiceManagerLink
     private var exit: MemberExit?
@@ -195,18 +195,19 @@ final class MemberProcess {
     /// Call this after each measurement. Returns free memory to the kernel, and stops a member whose data does not fit.
     func keep(within memory: MemoryLedger) {
         if loop.now >= nextTrim, memory.wantsTrim || (memory.isHigh && loop.now >= nextTrim + .seconds(3)) {
-            // Not the start of the turn, which is long when memory is short.
+            // Read the clock, because the turn may have begun long ago when memory is short.
             let trimmedAt = loop.readClock()
             ResidentMemory.trim()
             memory.trimmed(to: ResidentMemory.bytes)
-            // At most a twentieth of the time.
+            // Spend at most a twentieth of the time on trimming.
             let now = loop.readClock()
             nextTrim = now + .nanoseconds(Int64(20 * (now.nanoseconds - trimmedAt.nanoseconds)))
         }
         if !hasServed, memory.resident > memory.limit { stopForMemory(limit: memory.limit) }
     }
 
-    /// The kernel would end the process without a word, at every start.
+    /// Stops the member with an explanation. Otherwise the kernel would kill the process without a message, at every
+    /// start.
     @_optimize(none)
     private func stopForMemory(limit: Int) {
         let source =

@@ -25,7 +25,7 @@ final class MemberStartup {
     private var recovery: ReplicaRecovery?
     /// Disk completions of this turn.
     private var completions: [DiskCompletion] = []
-    /// The log already says that the disk is too full to start.
+    /// Whether the member has already logged that the disk is too full to start.
     private var waitsForSpace = false
     /// A tick has passed, which the replica gets as soon as it exists.
     private var isTickDue = false
@@ -49,7 +49,7 @@ final class MemberStartup {
         switch beginning {
         case .known(let origin): startRecovery(as: origin)
         case .joining: join()
-        // Within the loop, which can only be stopped while it runs.
+        // Run this within the loop, because the loop can only be stopped while it runs.
         case .foundingAlone(let origin):
             process.loop.schedule(after: .zero) { [unowned self] in foundAlone(as: origin) }
         }

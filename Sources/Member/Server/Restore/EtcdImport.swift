@@ -8,7 +8,8 @@ internal import Observability
 internal import Raft
 internal import ServerConfiguration
 
-/// Converts the files of etcd in a member's folder, where no other member can have writes that they lack.
+/// Converts the files of etcd in a member's folder. It does so only where no other member can have writes that these
+/// files lack.
 enum EtcdImport {
     /// The directory in the folder to which etcd's files are moved.
     static let keptName = "before-import"
@@ -61,7 +62,8 @@ enum EtcdImport {
         else {
             throw SnapshotError("its database is missing, or on a disk of its own. Use `holdfast snapshot restore`")
         }
-        // etcd waits for this lock. Unlike a file, it is gone if this process is killed.
+        // Lock the database, so that an etcd that starts meanwhile waits. Unlike a marker file, the lock is gone if
+        // this process is killed.
         let database = try? File.openFollowingLinks("\(directory.path)/snap/db")
         _ = try? database?.lockShared()
         defer { _ = try? database?.size() }
@@ -91,10 +93,11 @@ enum EtcdImport {
             members.count <= SettingsLimits.membersMax,
             Set(members.map(\.member)).count == members.count
         else { throw SnapshotError("its list of members does not fit its log") }
-        // The cluster of a snapshot may have gone on. Leases are as after `holdfast snapshot restore` of the same file.
+        // The cluster of a snapshot may have continued since. Leases are treated as after `holdfast snapshot restore`
+        // of the same file.
         let continuation: StoredBackup.Continuation =
             isFresh ? .newHistory(raisedBy: 0, keepsLeases: stored.contents.clusterID == nil) : .sameRevision
-        // The pages of two databases with the same records may differ.
+        // Hash the records and not the file, because two databases with the same records may have different pages.
         var records: [UInt8] = []
         records.appendBigEndian(stored.contents.statusHash)
         let state = try stored.state(continuation, digest: SHA256.of(records))
@@ -104,7 +107,8 @@ enum EtcdImport {
             member: MemberID(tail.memberID),
             way: .imported, configuration: Configuration(voters: members.map(\.member), addresses: members))
         try RestoredDirectory.commit(state, as: origin, in: directory, settings, keeping: keptName) {
-            // What etcd wrote after a crash of this process would be lost when the next start completes the import.
+            // Keep etcd out: what it wrote after a crash of this process would be lost when the next start completes
+            // the import.
             MemberFolder.keepEtcdOut(ofDataDirectory: settings.dataDirectory)
         }
         log.warn(

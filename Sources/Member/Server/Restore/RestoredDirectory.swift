@@ -20,7 +20,7 @@ enum RestoredDirectory {
         } catch {
             throw SnapshotError("--data-dir \(settings.dataDirectory): \(error.message); nothing was changed")
         }
-        // The member's first start completes this too.
+        // An error is ignored, because the member's first start completes the swap too.
         _ = try? AtomicDirectorySwap.finish(in: target.directory)
         // The backup takes the place of the empty cluster that `holdfast setup` has prepared.
         try? Founding.removeFile(of: settings)
@@ -56,7 +56,8 @@ enum RestoredDirectory {
                 try AtomicDirectorySwap.commit(in: directory, keeping: kept)
             }
         } catch {
-            // The next attempt removes what remains. Without old files, the empty directory shows that a restore has not ended.
+            // The next attempt removes what remains. If there are no old files, the empty directory shows that a
+            // restore is unfinished.
             _ = try? AtomicDirectorySwap.beginAnew(in: directory)
             if kept != nil { try? AtomicDirectorySwap.removeUnfinished(in: directory) }
             throw error

@@ -99,7 +99,7 @@ package struct StoredBackup {
         }
     }
 
-    /// How revisions and leases go on.
+    /// How revisions and leases continue after the restore.
     package enum Continuation: Equatable {
         case sameRevision
         case newHistory(raisedBy: Int64, keepsLeases: Bool)

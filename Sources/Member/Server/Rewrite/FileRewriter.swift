@@ -8,7 +8,7 @@ internal import Replica
 internal import Services
 internal import Storage
 
-/// Has the replica rewrite its files: on request, and by itself within a day of a compaction.
+/// Makes the replica rewrite its files: on request, and automatically within a day of a compaction.
 ///
 ///     idle ──► preparing: a linearizable read, then the backup log ──► rewriting ──► recording ──► idle
 final class FileRewriter: MemberPart {
@@ -24,10 +24,11 @@ final class FileRewriter: MemberPart {
 
     /// A backup disk that hangs ends an attempt after this time.
     private static let preparationTimeLimit = Duration.seconds(30)
-    /// An election takes less time.
+    /// A request fails after this time without a quorum. A Raft election takes less time.
     private static let secondsWithoutQuorumMax = 10
     private static let retryDelay = Duration.seconds(600)
-    /// Members that start together may all have missed their turns.
+    /// After a start, each member waits this long for each member before it. Members that start together may all have
+    /// missed their turns.
     private static let startDelaySeconds = 10
     private static let daySeconds: Int64 = 86_400
 
@@ -82,7 +83,7 @@ final class FileRewriter: MemberPart {
             end("the backup log does not have its entries yet. Check --backup-directory")
         case .rewriting:
             guard secondsWithoutQuorum >= Self.secondsWithoutQuorumMax else { return }
-            // The replica goes on when it has a leader again.
+            // Fail the requests. The replica continues the rewrite when it has a leader again.
             let requests = served + waiting
             (served, waiting) = ([], [])
             for completion in requests { completion(Self.noQuorum) }
@@ -93,7 +94,8 @@ final class FileRewriter: MemberPart {
     private static let noQuorum =
         "this member does not reach a quorum, is behind, or has a full disk. Run `holdfast check`"
 
-    /// After a CORRUPT alarm the old files may be the only correct ones.
+    /// Whether an automatic rewrite is due. After a CORRUPT alarm none is, because the old files may be the only
+    /// correct ones.
     private func isDue(at now: Int64) -> Bool {
         let members = host.node.raft.configuration.members.sorted()
         guard let position = members.firstIndex(of: id), secondsRunning > position * Self.startDelaySeconds,
@@ -108,7 +110,7 @@ final class FileRewriter: MemberPart {
         attempts += 1
         let preparing = Phase.preparing(attempt: attempts, since: loop.now)
         (phase, served, waiting) = (preparing, waiting, [])
-        // A member that is behind would write the erased data again.
+        // Catch up first, because a member that is behind would write the erased data again.
         host.submit(.read) { [weak self] reply in
             guard let self, phase == preparing else { return }
             guard case .readable = reply else { return end(Self.noQuorum) }
@@ -120,7 +122,7 @@ final class FileRewriter: MemberPart {
                 host.enqueue(notice: .rewriteFiles)
                 loop.requestTurn()
             }
-            // After a restart, the backup log could get no entry that a snapshot covers.
+            // Flush the backup log first: after a restart it could no longer get the entries that a snapshot covers.
             if let backups = member.backups { backups.flushLog(then: begin) } else { begin() }
         }
     }
@@ -144,7 +146,7 @@ final class FileRewriter: MemberPart {
         if phase == .idle, !waiting.isEmpty { prepare() }
     }
 
-    /// After an error the next second tries again.
+    /// Stores the record. After an error, the periodic check tries again within a second.
     private func storeRecord(then completion: @escaping () -> Void) {
         if thread == nil { thread = try? WorkerThread(name: "rewrite", for: loop) }
         guard let thread else { return completion() }

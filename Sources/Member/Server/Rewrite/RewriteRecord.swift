@@ -2,7 +2,8 @@ internal import Coordination
 internal import LinuxSystem
 internal import MVCC
 
-/// How far a state has deleted its past. A member's files need a rewrite when this has changed since the last one.
+/// How much of its history a state has deleted. A member's files need a rewrite when this has changed since the last
+/// one.
 struct CompactionMark: Equatable, Sendable {
     /// The compacted revisions of users' keys and of the registries; 0 if nothing was compacted.
     var keys: Int64 = 0
@@ -34,7 +35,7 @@ struct RewriteRecord: Equatable, Sendable {
     private static let delayMin: Int64 = 3_600
 
     let storeID: UInt64
-    /// That of the state when the last rewrite began.
+    /// The mark of the state when the last rewrite began.
     private(set) var covered = CompactionMark()
     /// Since when the files have had compacted data; nil if none is known.
     private(set) var waitingSince: Int64?
@@ -43,9 +44,10 @@ struct RewriteRecord: Equatable, Sendable {
         (self.storeID, self.covered) = (storeID, covered)
     }
 
-    /// A member that starts passes earlier marks again, so only a rewrite ends the wait.
+    /// Starts the wait for a rewrite if the mark has changed. Only a rewrite ends the wait, because a member that
+    /// starts replays earlier marks.
     ///
-    /// - Parameter erasedAt: the time of the last erasure. It counts although this member was down then.
+    /// - Parameter erasedAt: the time of the last erasure. It counts even if this member was down then.
     mutating func note(_ current: CompactionMark, erasedAt: Int64?, now: Int64) {
         guard current != covered else { return }
         waitingSince = min(now, waitingSince ?? now, current.erasure == covered.erasure ? now : erasedAt ?? now)
@@ -64,7 +66,7 @@ struct RewriteRecord: Equatable, Sendable {
 extension RewriteRecord {
     var text: String { "\(storeID) \(covered.keys) \(covered.registries) \(covered.erasure) \(waitingSince ?? 0)\n" }
 
-    /// Text that is invalid, or of another directory, says that there was no rewrite.
+    /// Text that is invalid, or of another directory, means that there was no rewrite.
     init(storeID: UInt64, text: String) {
         self.init(storeID: storeID)
         let numbers = text.dropLast().split(separator: " ").compactMap { UInt64($0) }

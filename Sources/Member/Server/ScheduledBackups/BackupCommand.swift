@@ -7,7 +7,7 @@ internal import ServerConfiguration
 struct BackupCommand: Sendable {
     /// The output is not mixed into the member's log, whose lines have a fixed format.
     private static let outputName = "command-output.txt"
-    /// The runs for log files must not overwrite why a backup failed.
+    /// A separate file, so that the runs for log files do not overwrite why a backup failed.
     private static let logOutputName = "command-output-log.txt"
     private static let turnNanoseconds: UInt64 = 5_000_000_000
     private static let delaySecondsMax = 600
@@ -44,7 +44,8 @@ struct BackupCommand: Sendable {
             if !folder.has(name) { folder.removeMarker(of: name) }
             return false
         }
-        /// Returns the first that is still pending.
+        /// Runs the program for the files in order, until one fails or the time is up. Returns that file; nil if all
+        /// are stored.
         func store(inTurn names: [String]) -> String? {
             let end = Clocks.monotonic() + Self.turnNanoseconds
             return names.first { Clocks.monotonic() > end || !store($0) }

@@ -14,7 +14,8 @@ struct BackupMetrics {
 }
 
 extension ScheduledBackups {
-    /// Problems for the operator, each with what to do. They are no alarms of etcd's API, because those stop writes and fail `/health`.
+    /// Problems for the operator, each with what to do. They are not alarms of etcd's API, because those stop writes
+    /// and fail `/health`.
     var problems: [String] {
         var problems: [String] = []
         if schedule.isOverdue(at: Self.unixSeconds) {

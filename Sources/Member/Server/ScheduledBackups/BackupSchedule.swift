@@ -23,14 +23,14 @@ struct BackupSchedule {
     /// The number of the interval of a moment.
     var period: @Sendable (Int64) -> Int64 { { [offset, interval] in ($0 - offset) / interval } }
 
-    /// From when on the newer backups displace one of this time.
+    /// The time from which newer backups displace a backup of this time.
     func expiry(ofBackupAt time: Int64, keeping count: Int) -> Int64 {
         // The time of a backup is rounded up.
         (period(time - 1) + Int64(count)) * interval + offset
     }
 
     func isDue(at now: Int64) -> Bool {
-        // Members that start together have no backup, or an outdated one.
+        // Stagger the first backups, because members that start together all have no backup, or an outdated one.
         guard abs(now - started) >= min(offset, 30 * Int64(place.position)) else { return false }
         // The distance counts in both directions, because a clock that is set back must not stop the backups.
         if let lastAttempt, abs(now - lastAttempt) < min(max(interval / 10, 1), 300) { return false }

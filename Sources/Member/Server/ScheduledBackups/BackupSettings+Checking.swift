@@ -2,7 +2,7 @@ internal import LinuxSystem
 internal import ServerConfiguration
 
 extension BackupSettings {
-    /// Throws if the member could not make its backups, or not hand them over.
+    /// Throws if the member could not make its backups, or could not run `--backup-command`.
     @_optimize(none)
     func check() throws(StartError) {
         if let command, ProgramPath.find(command, in: [:]) == nil {

@@ -28,7 +28,7 @@ final class ScheduledBackups {
     private static let snapshotDelayMax = Duration.seconds(30)
     /// Without entries, a chunk is written after this many seconds.
     private static let idleSeconds = 10
-    /// A read that took longer, as in a process that was paused, says nothing about the time of the backup.
+    /// A linearizable read that took longer, as in a paused process, does not prove that the backup is current.
     private static let proofSecondsMax: Int64 = 3
 
     /// What the threads share with the event loop.
@@ -62,7 +62,7 @@ final class ScheduledBackups {
     private(set) var metrics = BackupMetrics()
     /// The backups in the folder when it was last listed, oldest first.
     private var stored: [ArchiveFolder.Backup] = []
-    /// The same for the log files, from the first erasure on.
+    /// The log files in the folder when it was last listed, from the first erasure on.
     private var storedLogs: [(name: String, index: UInt64)] = []
     private var isListing = false
 
@@ -72,7 +72,7 @@ final class ScheduledBackups {
     private lazy var backlog = Reservation(
         for: .backups, in: MemoryAccount(in: member.host.memory, of: "scheduled backups", isConnection: false))
     private var idleSeconds = 0
-    /// The one that the folder has recorded.
+    /// The ID of the timeline that the folder has recorded.
     private var timeline: UInt64 = 0
     private var isConfirming = false
     private var isProving = false
@@ -111,7 +111,7 @@ final class ScheduledBackups {
             if folder.marksPending { folder.removeStrayMarkers() }
             let backups = (try? folder.backups()) ?? []
             let last = backups.last
-            // With the log alone, a new key or a new command could restore nothing. Nor could the old ones, if they come back.
+            // A new key or command needs a new backup, even one that was used before: a log alone restores nothing.
             let isNew = (last == nil ? "" : folder.destination) != settings.destination
             if isNew, last != nil { folder.record(destination: "changing\n") }
             return (folder, backups, try? folder.end(), isNew, folder.timeline)
@@ -127,8 +127,8 @@ final class ScheduledBackups {
         }
     }
 
-    /// The other members usually have the entries that only the folder has here. If all disks went back to an earlier copy, they do not.
-    /// The cluster then uses those indexes for other entries, which must not be in the same folder.
+    /// Entries that only the folder has are usually at other members, unless all disks went back to an earlier copy.
+    /// The cluster then reuses those indexes for other entries, which must not go into the same folder.
     @_optimize(none)
     private func checkFolderIsNotAhead() {
         guard case .ahead(let end) = phase else { return }
@@ -177,7 +177,7 @@ final class ScheduledBackups {
             && member.host.condition.unmet.isDisjoint(with: .read.subtracting(.voter))
     }
 
-    /// A member that is behind or cut off would put a new date on an old state. A linearizable read comes first.
+    /// Makes a linearizable read first: a member that is behind or cut off would put a new date on an old state.
     private func saveIfDue() {
         guard !isProving, maySave, schedule.isDue(at: Self.unixSeconds) else { return }
         #if Mutations
@@ -233,7 +233,7 @@ final class ScheduledBackups {
         shared.isStopping.store(true, ordering: .relaxed)
         for _ in 0..<300 where shared.runningJobs.load(ordering: .acquiring) > 0 { Clocks.sleep(.milliseconds(10)) }
         guard shared.runningJobs.load(ordering: .acquiring) == 0 else {
-            // The unfinished jobs hold unowned references to this object.
+            // Leak this object, because the unfinished jobs hold unowned references to it.
             _ = Unmanaged.passRetained(self)
             #if Mutations
                 if hasMutation(.slowBackupLeavesThreads) { return }
@@ -268,7 +268,7 @@ final class ScheduledBackups {
         chunk?.lastIndex = index
     }
 
-    /// A member that is cut off, was paused or is catching up does not know that nothing has happened. A linearizable read shows it.
+    /// Confirms by a linearizable read that nothing was committed, in case this member is cut off, paused or behind.
     private func confirmIdle() {
         guard !isConfirming, chunk != nil else { return }
         isConfirming = true
@@ -375,7 +375,7 @@ final class ScheduledBackups {
         }
     }
 
-    /// A replaced disk or a clean-up job leaves a log from which nothing can be restored. A command may move the files away.
+    /// A replaced disk or a clean-up job can leave a log that restores nothing. `--backup-command` may move files away.
     private func checkLastBackupExists() {
         guard phase == .idle, !isProving, !schedule.hasGap, settings.command == nil, let time = schedule.lastGood else {
             return
@@ -432,7 +432,7 @@ final class ScheduledBackups {
             metrics.failure = error.message
             metrics.failures += 1
             member.log.error("backup failed", ["error": .text(error.message)])
-            // A lower --backup-keep must make room on a full disk.
+            // Prune after a failure too, so that a lower --backup-keep makes room on a full disk.
             if schedule.lastGood == nil { phase = .idle } else { prune() }
         }
     }

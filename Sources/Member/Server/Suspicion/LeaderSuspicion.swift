@@ -4,21 +4,22 @@
 
 internal import Raft
 
-/// Notices a silent leader long before an election timeout.
+/// Detects an unresponsive leader long before an election timeout.
 ///
-/// A follower that has missed three usual gaps between the leader's messages tells the other members, and goes on following. It gives the
-/// leader up only when a quorum of voters misses it. So one bad link, or one lost packet, fails no request.
+/// A follower *misses* the leader when it has received nothing for three times the usual gap between the leader's
+/// messages. It reports that to the other members, and keeps following. It gives up the leader only when a quorum of
+/// voters misses it. So one bad link, or one lost packet, fails no request.
 ///
-/// It counts ticks, which are not made up for. So a pause of this member does not count against the leader.
+/// It counts ticks, and missed ticks are not made up for. So a pause of this member does not count against the leader.
 struct LeaderSuspicion {
     struct Leadership: Equatable {
         var leader: MemberID
         var term: UInt64
     }
 
-    /// How often a member repeats that it misses the leader. The others believe it for twice as long.
+    /// How often a member repeats that it misses the leader. The others consider the report valid for twice as long.
     static let repeatTicks = 5
-    /// After so many election timeouts without a false alarm, the threshold is halved.
+    /// After this many election timeouts without a false alarm, the threshold is halved.
     static let calmTimeouts = 60
     /// The unit of ``usualGap``.
     private static let partsPerTick = 16
@@ -27,21 +28,23 @@ struct LeaderSuspicion {
     private let ticksMin: Int
     private let electionTicks: Int
     private var now = 0
-    /// It stays while the term has no other leader, so that the peers learn of the suspicion.
+    /// The leader that is watched. It stays set while the term has no other leader, so that the peers learn of the
+    /// suspicion.
     private var watched: Leadership?
     private var hasHeard = false
     private(set) var silentTicks = 0
-    /// A moving average.
+    /// A moving average of the gaps between the leader's messages.
     private var usualGap = 0
     /// The tick at which this member began to miss the leader.
     private var missesSince: Int?
-    /// If it is heard before that tick, an election timeout would not have replaced it: the alarm was false.
+    /// A leader that was suspected. If a message from it arrives before that tick, an election timeout would not have
+    /// replaced it, so the alarm was false.
     private var suspect: (member: MemberID, until: Int)?
     private var doublings = 0
     private var calmSince = 0
     private var peers: [MemberID: (missed: Leadership, lastIndex: UInt64, until: Int)] = [:]
 
-    /// - Parameter ticksMin: the least silence that counts.
+    /// - Parameter ticksMin: the shortest silence that counts.
     init(of id: MemberID, ticksMin: Int, electionTicks: Int) {
         (self.id, self.ticksMin, self.electionTicks) = (id, ticksMin, electionTicks)
     }
@@ -61,7 +64,7 @@ struct LeaderSuspicion {
         (suspect, calmSince) = (nil, now)
     }
 
-    /// Returns what this member must tell the others that it misses.
+    /// Returns the leadership that this member must report to the others as missed, if any.
     mutating func tick(leader: MemberID?, term: UInt64) -> Leadership? {
         now += 1
         if let known = suspect, known.until <= now { suspect = nil }
@@ -72,11 +75,11 @@ struct LeaderSuspicion {
         guard let watched else { return nil }
         silentTicks += 1
         if hasHeard {
-            // A silence that has raised an alarm is not usual.
+            // A silence that has raised an alarm does not count for the usual gap.
             if silentTicks < thresholdTicks { usualGap += (silentTicks * Self.partsPerTick - usualGap) / 5 }
             (silentTicks, hasHeard) = (0, false)
         }
-        // From then on the usual timeouts elect another leader.
+        // After an election timeout, the usual Raft election takes over.
         guard (thresholdTicks..<electionTicks).contains(silentTicks) else {
             missesSince = nil
             return nil
@@ -96,9 +99,11 @@ struct LeaderSuspicion {
         peers[peer] = (leadership, lastIndex, now + 2 * Self.repeatTicks)
     }
 
-    /// The leader, if this member and a quorum of the voters miss it, and how many of them are to campaign before this one.
+    /// Returns the leader if this member and a quorum of the voters miss it, and the number of voters that should
+    /// campaign before this one.
     ///
-    /// They all decide at the same moment, and would split the vote. So they campaign in the order of their logs, the longest first.
+    /// They all decide at the same moment, and would split the vote. So they campaign in the order of their logs, the
+    /// longest first.
     func leaderToGiveUp(voters: [MemberID], lastIndex: UInt64) -> (leader: MemberID, place: Int)? {
         guard missesSince != nil, let watched else { return nil }
         let logs = voters.compactMap { voter -> (UInt64, MemberID)? in

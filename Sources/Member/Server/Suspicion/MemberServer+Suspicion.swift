@@ -51,7 +51,8 @@ extension MemberServer {
 }
 
 extension LeaderSuspicion {
-    /// Linux repeats a lost segment after 200 ms at the earliest, and a healthy leader can be that late for other reasons too.
+    /// Linux retransmits a lost segment after 200 ms at the earliest, and a healthy leader can be that late for other
+    /// reasons too.
     private static let nanosecondsMin: UInt64 = 200_000_000
 
     /// Longer timeouts are for slower networks and machines, so they raise the threshold too.

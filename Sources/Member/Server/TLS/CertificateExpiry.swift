@@ -33,8 +33,9 @@ struct CertificateExpiry {
 
     var begins: Int64 { kind == .own ? certificates.first?.begins ?? 0 : 0 }
 
-    /// The first end that matters, in seconds since 1970. Of CAs with one key the newest counts. Bundles often have CAs that expired long ago
-    /// and are not in use, so those count only if they have signed the member's certificate, or no other is left.
+    /// The first expiry that matters, in seconds since 1970. Among CAs with the same key, the newest counts. Bundles
+    /// often have CAs that expired long ago and are not in use, so those count only if they have signed the member's
+    /// certificate, or no other is left.
     @_optimize(none)
     func ends(at now: Int64) -> Int64 {
         guard kind == .trusted else { return certificates.map(\.ends).min() ?? 0 }

@@ -104,7 +104,8 @@ final class Certificates {
             ["file": .text(peers.options.trustedCAFile ?? "")])
     }
 
-    /// Clients and peers reject a certificate before it begins and after it ends, and this member does not notice that.
+    /// Logs certificates that expire or are not valid yet. Clients and peers reject those, and this member would not
+    /// notice otherwise.
     @_optimize(none)
     private func logExpiries() {
         for expiry in expiries {

@@ -48,7 +48,7 @@ final class PageFeeds {
     private func repeatOldest() {
         var oldest: PageFeed?
         for (call, feed) in feeds {
-            // Not in `remove`, which the feed's own link may have called.
+            // Close an unused feed here and not in `remove`, which the feed's own link may have called.
             if feed.isUnused {
                 feeds.removeValue(forKey: call)?.close()
             } else if let due = feed.due, due <= member.loop.now, due < oldest?.due ?? Instant(nanoseconds: .max) {
@@ -81,7 +81,7 @@ private final class PageFeed: JSONClient {
     private var subscribers: [Subscriber] = []
     private var last: Result<ResponsePieces, JSONAPIError>?
     let account: MemoryAccount
-    /// That of the last response.
+    /// The memory of the last response.
     private let memory: Reservation
     /// When to repeat the call; nil while it is in progress.
     private(set) var due: Instant? = Instant(nanoseconds: 0)
@@ -102,7 +102,8 @@ private final class PageFeed: JSONClient {
 
     func add(_ session: HTTPSession, as number: Int) {
         subscribers.append(Subscriber(session: session, number: number))
-        // The last response is not sent: the token may have lost its permissions since.
+        // Repeat the call instead of sending the last response, because the auth token may have lost its permissions
+        // since.
         if due != nil { start() }
     }
 
@@ -170,7 +171,7 @@ private final class PageFeed: JSONClient {
     func respond(_ rejection: JSONAPIError) {
         memory.bytes = 0
         publish(.failure(rejection))
-        // Clients without a login must not take the places of users' pages.
+        // End the streams of clients without a login, so that they do not use up the limit for users' pages.
         guard rejection.code == StatusCode.unauthenticated.rawValue || rejection.message == EtcdError.userEmpty.message
         else { return }
         for subscriber in subscribers { subscriber.session.endEvents() }

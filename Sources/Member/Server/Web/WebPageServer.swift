@@ -18,7 +18,7 @@ struct WebPageServer: MemberPart {
         do throws(JSONAPIError) {
             switch route {
             case .unknown: session.respond(.text(404, "404 page not found\n"))
-            // The page asks this to find a member with current data.
+            // The web page sends this request to find a member with current data.
             case .file where request.query?.hasPrefix("leader&") == true && host.node.raft.leader == nil:
                 session.respond(.text(503, "holdfast: no leader\n"))
             case .file(let file) where request.method == "GET" || request.method == "HEAD":
