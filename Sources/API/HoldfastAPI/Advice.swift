@@ -1,11 +1,13 @@
-/// What an operator does about a problem. `holdfast check`, `holdfast top` and the web page say the same.
+/// The texts that tell an operator what to do about a problem. `holdfast check`, `holdfast top` and the web page share
+/// them.
 package enum Advice {
     package static let damagedFile = "a damaged file is being replaced. Keep the member running, and check its disk."
     package static let diskNearlyFull =
         "its disk is nearly full: it will soon reject writes, and may not start again. Free disk space."
-    /// Begins the problems of certificates. They are not among the errors of `Status`, for which etcd's tools take a member as failed.
+    /// The prefix of certificate problems. They are not among the errors of `Status`, because etcd's tools would then
+    /// treat the member as failed.
     package static let tlsPrefix = "TLS: "
-    /// Begins the problems of a member whose recorded address is not its own.
+    /// The prefix of the problems of a member whose recorded address is not its own.
     package static let peerURLsPrefix = "peer URLs: "
     /// A member that is further behind than this many entries is reported.
     package static let entriesBehindMax: UInt64 = 1_000
@@ -41,7 +43,8 @@ package enum Advice {
             "\(report.residentBytes >> 20) MiB of \(limit) are in use, so large responses wait. Find the clients that do not read, or give the member more memory."
     }
 
-    /// What fills the store; nil while no member is nearly full. All members have the same, so one speaks for them.
+    /// What fills the store; nil while no member is nearly full. All members have the same data, so one report is
+    /// enough.
     package static func usage(among members: [MemberOverview]) -> String? {
         members.compactMap(\.report?.usage).first { !$0.isEmpty }.map { "most of the store's memory is taken by \($0)" }
     }

@@ -1,18 +1,20 @@
 package import EtcdAPI
 
-/// The problems of a cluster, by what one observer knows of it.
+/// The problems of a cluster, as far as one observer knows them.
 ///
-/// A member computes them for `check`, `top`, the web page and the metrics. `check` does so only for servers that cannot.
+/// A member computes them for `check`, `top`, the web page and the metrics. `check` computes them itself only for
+/// servers that cannot.
 package struct ClusterHealth {
     package struct Member {
-        /// It has a report if the observer reaches the member.
+        /// The overview has a report if the observer reaches the member.
         package var overview: MemberOverview
         package var peerURLs: [String] = []
-        /// Whether the cluster has recorded a start of it.
+        /// Whether the cluster has recorded a start of the member.
         package var hasStarted = true
-        /// Whether the observer has missed it for so long that the others would miss it too, if it were down.
+        /// Whether the observer has received nothing from the member for so long that the others would have noticed
+        /// too, if it were down.
         package var isLongUnheard = false
-        /// The error of a request to it.
+        /// The error of a request to the member.
         package var error: String?
         /// The last ``MemberReport/rewrittenErasure`` that the observer has received.
         package var rewrittenErasure: UInt64 = 0
@@ -24,7 +26,7 @@ package struct ClusterHealth {
     package struct Erasure {
         package var index: UInt64
         package var revision: Int64
-        /// Follows the revision in texts.
+        /// The time of the erasure, as it follows the revision in texts.
         package var time: String
 
         package init(index: UInt64, revision: Int64, time: String) {
@@ -107,7 +109,8 @@ package struct ClusterHealth {
 
     private var reports: [MemberReport] { members.compactMap(\.overview.report) }
 
-    /// Old reports name a leader that may be gone.
+    /// Whether the cluster has a leader. Reports count only if they are fresh, because old ones name a leader that may
+    /// be gone.
     private var isLed: Bool { leader != nil || isExact && reports.contains { $0.leader != 0 } }
 
     private func summary(_ severity: Severity) -> String {
@@ -225,19 +228,20 @@ package struct ClusterHealth {
         return texts.map { Problem(kind: .member, member: name, severity: .ok, text: $0) }
     }
 
-    /// A problem that stops one member is critical only if too few other voters are left.
+    /// Whether a quorum of voters can serve. A problem that stops one member is critical only if too few other voters
+    /// are left.
     private var hasServingQuorum: Bool {
         voters.count { runs($0) && $0.overview.report?.problems.contains { $0.severity == .critical } != true }
             >= quorum
     }
 
-    /// Whether another problem explains why it is behind. Replacing the member would not help then.
+    /// Whether another problem explains why the member is behind. Replacing the member would not help then.
     private func hasCauseOfLag(_ id: UInt64, _ report: MemberReport) -> Bool {
         report.leader == 0 || !report.problems.isEmpty || !report.slowness.isEmpty || !alarms.isEmpty
             || report.unheard.contains(report.leader) || reports.contains { $0.unheard.contains(id) }
     }
 
-    /// Whether the observer or another member receives messages from it.
+    /// Whether the observer or another member receives messages from this member.
     private func runs(_ member: Member) -> Bool {
         member.overview.report != nil
             || (member.hasStarted && member.isLongUnheard

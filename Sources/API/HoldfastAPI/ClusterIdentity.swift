@@ -1,11 +1,12 @@
 internal import EtcdAPI
 
-/// Tells clusters apart. The ID alone does not: it follows from the flags, so a first member that has lost its disk starts a cluster with the same one.
+/// Distinguishes clusters. The cluster ID alone does not: it is derived from the flags, so a first member that has lost
+/// its disk starts a new cluster with the same ID.
 public struct ClusterIdentity: Hashable, Sendable {
     public let cluster: UInt64
-    /// Random. 0 from a member that is still starting.
+    /// The random ID of the cluster's history; 0 from a member that is still starting.
     public let history: UInt64
-    /// Restores, moves and takeovers keep it. 0 if the member names none.
+    /// An ID that restores, moves and takeovers keep; 0 if the member reports none.
     public let origin: UInt32
 
     public init(cluster: UInt64, history: UInt64, origin: UInt32 = 0) {
@@ -24,12 +25,12 @@ public struct ClusterIdentity: Hashable, Sendable {
         return cluster != other.cluster || (history != other.history && history != 0 && other.history != 0)
     }
 
-    /// Whether neither cluster has followed from the other. Their members can then tell whose client calls them.
+    /// Whether neither cluster descends from the other. Their members can then recognise each other's clients.
     public func isUnrelated(to other: ClusterIdentity) -> Bool {
         origin != 0 && other.origin != 0 && origin != other.origin
     }
 
-    /// Whether one of the two members has yet to name its history, if they belong to one cluster.
+    /// Whether the two members may belong to one cluster, but one has not reported its history yet.
     public func awaitsComparison(with other: ClusterIdentity?) -> Bool {
         guard let other, !differs(from: other) else { return false }
         return history != other.history

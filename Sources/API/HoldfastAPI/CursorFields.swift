@@ -1,12 +1,14 @@
 /// The metadata with which a call names the history that it expects. The names lack `holdfast-`, because members of 0.3.0 reject unknown ones.
 package enum CursorFields {
-    /// A reader's: the call is admitted only if the cluster continues the cursor, and each response has a new one.
+    /// A reader's cursor: the call is admitted only if the cluster's history continues the cursor, and each response
+    /// has a new one.
     package static let reader = "history-cursor"
-    /// A client's: the call is admitted only by that cluster and its successors. Responses have a cursor if this one is outdated.
+    /// A client's cursor: the call is admitted only by that cluster and its successors. Responses have a cursor if this
+    /// one is outdated.
     package static let client = "history-follow"
     /// The value of either field without a cursor.
     package static let none = "none"
-    /// Follows a reader's cursor if a restore is no reason to reject the call.
+    /// A suffix of a reader's cursor: the call is admitted after a restore too.
     package static let orRestored = ";or-restored"
     /// The field of a response's header that has the cursor. etcd does not use its number.
     package static let headerField = 100

@@ -12,7 +12,7 @@ package enum ErrorClass: String, Sendable, CaseIterable {
     /// The auth token is missing or no longer valid.
     case logIn = "retry/login"
 
-    /// A limit is reached that passes by itself, or when an operator acts.
+    /// A limit is reached that ends by itself, or when an operator acts.
     case wait
     case diskFull = "wait/disk"
     case noSpace = "wait/space"

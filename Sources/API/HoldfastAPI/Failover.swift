@@ -1,6 +1,7 @@
-/// How a sick member sends a client to the others.
+/// How an unhealthy member redirects a client to the other members.
 package enum Failover {
-    /// Metadata with the value 1: the client has other endpoints, so a sick member rejects the call at once with `UNAVAILABLE`.
+    /// Metadata with the value 1: the client has other endpoints, so an unhealthy member rejects the call at once with
+    /// `UNAVAILABLE`.
     package static let field = "holdfast-failover"
     /// The beginnings of the messages of those errors. The cause follows.
     package static let unablePrefix = "holdfast: this member cannot serve now: "

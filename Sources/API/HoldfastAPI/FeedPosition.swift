@@ -9,7 +9,7 @@ public struct FeedPosition: Hashable, Sendable {
     public static let prefix = Array("holdfast/feeds/".utf8)
     /// Automatic compaction keeps the history of a feed that is at most this many revisions behind.
     public static let revisionsKeptMax: Int64 = 1_000_000
-    /// It reads the positions of this many feeds in a second.
+    /// Automatic compaction reads the positions of this many feeds in a second.
     public static let feedsMax = 10_000
 
     /// The reader has processed all changes up to this revision.

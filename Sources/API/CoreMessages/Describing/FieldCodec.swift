@@ -2,13 +2,13 @@ internal import Protobuf
 
 /// Decodes and encodes one field in the memory of its message.
 ///
-/// It is not generic, because code that is not specialised would look up types and follow a key path for each field.
+/// It is not generic, because code that is not specialized would look up types and follow a key path for each field.
 struct FieldCodec: Sendable {
     typealias Read = @Sendable (UnsafeMutableRawPointer, inout ProtobufReader) throws(ProtobufError) -> Void
     typealias Write = @Sendable (UnsafeRawPointer, inout [UInt8]) -> Void
 
     let number: Int
-    /// Of the property in its message.
+    /// The offset of the property in its message.
     let offset: Int
     let read: Read
     let write: Write

@@ -17,7 +17,8 @@ public struct MemberRequirements: OptionSet, Hashable, Sendable {
     @inlinable public static var noMigration: Self { Self(rawValue: 16) }
     /// No CORRUPT alarm names this member, or all members.
     @inlinable public static var noCorruptAlarm: Self { Self(rawValue: 32) }
-    /// The same, but an operator's alarm for all members does not count: it only stops the writes before a move.
+    /// Like ``noCorruptAlarm``, but an operator's alarm for all members does not count: it only stops the writes before
+    /// a move.
     @inlinable public static var intactData: Self { Self(rawValue: 64) }
     /// A linearizable read precedes each call. For changes whose permission is not checked when they are applied.
     @inlinable public static var readFirst: Self { Self(rawValue: 128 | 512) }

@@ -1,6 +1,7 @@
-/// What a method changes, and so how it keeps the conditions of a call: fencing tokens, a request ID and a minimum revision.
+/// What a method changes, and so how it enforces the conditions of a call: fencing tokens, a request ID and a minimum
+/// revision.
 ///
-/// Every method waits for a minimum revision. A condition that a method cannot keep rejects the call.
+/// Every method waits for a minimum revision. A call with a condition that its method cannot enforce is rejected.
 public enum MethodEffect: Hashable, Sendable {
     /// Changes nothing, so a request ID has no second execution to prevent. Tokens are checked by a linearizable read first.
     case read

@@ -8,7 +8,7 @@
 package enum QueueLayout {
     /// All new IDs are in this range. A permission for it covers neither the queue `NAME/urgent` nor the key `NAME/password`.
     package static let newRange = (start: Array("t18".utf8), end: Array("t1g".utf8))
-    /// Earlier releases used the time of any clock.
+    /// The range of all IDs, including those of earlier releases, which accepted any clock time.
     package static let wholeRange = (start: Array("t0".utf8), end: Array("t8".utf8))
 
     /// The length of an ID that Holdfast chooses.
@@ -26,9 +26,9 @@ package enum QueueLayout {
     /// A mark is random text, a space, and the name of the worker's process.
     package static let markBytes = 16...96
     package static let reasonBytesMax = 1_024
-    /// A full store or quota still takes this much.
+    /// A failure reason of this size is stored even if the store or a quota is full.
     package static let reasonBytesBeyondLimits = 40
-    /// Later attempts are rare, and each costs a write to take back.
+    /// The highest attempt count that can be taken back. Higher counts are rare, and each attempt costs a write.
     package static let attemptsTakenBackMax = 100
 
     /// The ID that Holdfast gives to an item: `t`, and 16 hexadecimal digits each for the time and a random number.
@@ -91,7 +91,8 @@ package struct ItemIDs {
         return zip([start] + inner, inner + [end]).map { ItemIDs(start: $0, end: $1) }
     }
 
-    /// For IDs in hexadecimal digits: the parts grow sixteenfold with the distance from the start, and the largest is divided again.
+    /// Where to split the range, for IDs in hexadecimal digits. The parts grow sixteenfold with the distance from the
+    /// start, and the largest is divided again.
     package var boundaries: [[UInt8]] {
         let common = zip(start, end ?? []).prefix { $0 == $1 }.count
         let digits = "0123456789abcdef".utf8.map { start.prefix(common) + [$0] as [UInt8] }

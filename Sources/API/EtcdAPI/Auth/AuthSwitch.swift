@@ -1,6 +1,6 @@
 internal import Protobuf
 
-// The Auth service: enabling and disabling authentication, and tokens.
+// The Auth service: enabling and disabling authentication, and auth tokens.
 
 /// Turns authentication on.
 public struct AuthEnableRequest: EmptyMessage {
@@ -52,7 +52,7 @@ public struct AuthStatusResponse: DescribedMessage {
     ]
 }
 
-/// Requests a token in exchange for a password.
+/// Requests an auth token in exchange for a password.
 public struct AuthenticateRequest: DescribedMessage {
     public var name = ""
     public var password = ""
@@ -68,7 +68,7 @@ public struct AuthenticateRequest: DescribedMessage {
     public static let fields: MessageFields<Self> = [.string(1, "name", \.name), .string(2, "password", \.password)]
 }
 
-/// The token to send as `token` metadata with every call.
+/// The auth token to send as `token` metadata with every call.
 public struct AuthenticateResponse: DescribedMessage {
     public var header: ResponseHeader?
     public var token = ""

@@ -107,7 +107,7 @@ public struct AuthUserDeleteResponse: HeaderMessage {
     public init() {}
 }
 
-/// Changes a user's password and invalidates the user's tokens.
+/// Changes a user's password and invalidates the user's auth tokens.
 public struct AuthUserChangePasswordRequest: DescribedMessage {
     public var name = ""
     public var password = ""

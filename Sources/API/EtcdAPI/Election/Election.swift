@@ -2,13 +2,13 @@ public import Protobuf
 
 // The v3election service.
 
-/// Waits until the caller is the leader of an election.
+/// Waits until the caller has won an election.
 public struct CampaignRequest: DescribedMessage {
-    /// The name of the election. The leader's key starts with it.
+    /// The name of the election. The winner's key starts with it.
     public var name: [UInt8] = []
     /// The lease that limits the leadership; 0 to let the server create one.
     public var lease: Int64 = 0
-    /// The value that the leader proclaims first.
+    /// The value that the winner proclaims first.
     public var value: [UInt8] = []
 
     public init() {}
@@ -25,7 +25,7 @@ public struct CampaignRequest: DescribedMessage {
     ]
 }
 
-/// The caller is the leader.
+/// The caller has won the election.
 public struct CampaignResponse: DescribedMessage {
     public var header: ResponseHeader?
     public var leader: LeaderKey?
@@ -64,7 +64,7 @@ public struct LeaderKey: DescribedMessage {
     ]
 }
 
-/// Requests the leader of an election, once or, with `Observe`, continuously.
+/// Requests the winner of an election, once or, with `Observe`, continuously.
 public struct LeaderRequest: DescribedMessage {
     public var name: [UInt8] = []
 
@@ -78,7 +78,7 @@ public struct LeaderRequest: DescribedMessage {
     public static let fields: MessageFields<Self> = [.bytes(1, "name", \.name)]
 }
 
-/// The leader's key and proclaimed value.
+/// The winner's key and proclaimed value.
 public struct LeaderResponse: ProtobufMessage {
     public var header: ResponseHeader?
     public var kv: KeyValue?
@@ -106,7 +106,7 @@ public struct LeaderResponse: ProtobufMessage {
     }
 }
 
-/// Changes the leader's proclaimed value without a new election.
+/// Changes the winner's proclaimed value without a new election.
 public struct ProclaimRequest: DescribedMessage {
     public var leader: LeaderKey?
     public var value: [UInt8] = []
@@ -143,7 +143,7 @@ public struct ResignRequest: DescribedMessage {
     public static let fields: MessageFields<Self> = [.message(1, "leader", \.leader)]
 }
 
-/// The caller is no longer the leader.
+/// The caller is no longer the winner.
 public struct ResignResponse: HeaderMessage {
     public var header: ResponseHeader?
 

@@ -42,7 +42,7 @@ extension AnyMethod {
     public static let hashKV = Method<HashKVRequest, HashKVResponse>(
         "/etcdserverpb.Maintenance/HashKV", .unary, json: .etcd(["/v3/maintenance/hashkv"]), page: .none,
         access: .root, effect: .read, needs: .read.subtracting([.noCorruptAlarm, .current]))
-    /// Its service rejects a corrupt member, unless the call ignores the alarm.
+    /// The service rejects the call at a corrupt member, unless the call ignores the alarm.
     public static let snapshot = Method<SnapshotRequest, SnapshotResponse>(
         "/etcdserverpb.Maintenance/Snapshot", .serverStreaming, json: .etcd(["/v3/maintenance/snapshot"]), page: .none,
         access: .root, effect: .read, needs: .read.subtracting([.noCorruptAlarm, .voter, .floor, .current]))

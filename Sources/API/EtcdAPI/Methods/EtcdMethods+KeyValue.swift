@@ -15,7 +15,7 @@ extension AnyMethod {
     public static let kvDeleteRange = Method<DeleteRangeRequest, DeleteRangeResponse>(
         "/etcdserverpb.KV/DeleteRange", .unary, json: .etcd(["/v3/kv/deleterange"]), page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .write)
-    /// One that has only ranges is a read, and its service checks the tokens.
+    /// A transaction that has only ranges is a read, and the service checks its fencing tokens.
     public static let kvTxn = Method<TxnRequest, TxnResponse>(
         "/etcdserverpb.KV/Txn", .unary, json: .etcd(["/v3/kv/txn"]), page: .none,
         access: .byContents, effect: .conditionalWrite, needs: .read)
@@ -40,7 +40,7 @@ extension AnyMethod {
         .leaseGrant, .leaseRevoke, .leaseKeepAlive, .leaseTimeToLive, .leaseLeases,
     ]
 
-    /// Every user may use leases; then the keys that are attached to them decide.
+    /// Every user may use leases. Beyond that, the permissions for the attached keys decide.
     public static let leaseGrant = Method<LeaseGrantRequest, LeaseGrantResponse>(
         "/etcdserverpb.Lease/LeaseGrant", .unary, json: .etcd(["/v3/lease/grant"]), page: .none,
         access: .anyUser, effect: .conditionalWrite, needs: .write)

@@ -62,9 +62,9 @@ public struct ClusterOverview: DescribedMessage {
     public var unixSeconds: UInt64 = 0
     /// There is a leader, but no quorum that acknowledges writes.
     public var writeOutage = false
-    /// Why leadership was transferred to the present leader; empty if it was elected without a transfer.
+    /// Why leadership was transferred to the current leader; empty if it was elected without a transfer.
     public var leaderReason = ""
-    /// The member has followed `exact` of the request. Release 0.3.0 does not.
+    /// Whether the member has honoured `exact` of the request. Release 0.3.0 does not.
     public var exact = false
     /// With `exact`: not empty while a member has not reported or caught up, or knows no leader. Repeat the request with this as its `from`, for a few seconds.
     public var next: [UInt8] = []
@@ -181,7 +181,7 @@ public struct MemberReport: DescribedMessage {
     public var usage = ""
     /// For a mirror: how far it is behind. Otherwise empty.
     public var mirror = ""
-    /// Its own, by its log. A peer that has missed their change finds it with them.
+    /// The member's own peer URLs, according to its log. A peer that has missed their change learns them from here.
     public var peerURLs: [String] = []
     /// The peers that it reaches at a URL from before a member update: for each the ID in hexadecimal digits, a space and that URL.
     public var formerURLs: [String] = []
@@ -194,7 +194,7 @@ public struct MemberReport: DescribedMessage {
     /// The log index of the last erasure before the member last rewrote its files, and the compacted revision then; 0 for none.
     public var rewrittenErasure: UInt64 = 0
     public var rewrittenRevision: Int64 = 0
-    /// What an operator should know and is no problem, such as other copies of erased data.
+    /// Facts that an operator should know and that are not problems, such as other copies of erased data.
     public var notes: [String] = []
 
     public init() {}

@@ -192,11 +192,11 @@ public struct GroupListing: DescribedMessage {
     ]
 }
 
-/// How the partitions of a group are divided among its members.
+/// How the partitions of a group are divided among its workers.
 public struct GroupBalance: DescribedMessage {
     public var partitions: UInt64 = 0
     public var members: UInt64 = 0
-    /// The fewest and the most partitions that a member owns.
+    /// The fewest and the most partitions that a worker owns.
     public var fewest: UInt64 = 0
     public var most: UInt64 = 0
     public var unowned: UInt64 = 0

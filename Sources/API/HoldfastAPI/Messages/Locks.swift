@@ -76,9 +76,9 @@ public struct TakeRequest: DescribedMessage {
     public var label = ""
     /// Unless it is 0, the entry grants the lease with this TTL.
     public var ttlMilliseconds: UInt64 = 0
-    /// For how long the response may wait until the request holds.
+    /// How long the response may wait until the request is granted.
     public var waitMilliseconds: UInt64 = 0
-    /// In place of ``names``.
+    /// The name of an election, in place of ``names``.
     public var election: [UInt8] = []
     /// What the candidate announces.
     public var value: [UInt8] = []
@@ -98,9 +98,9 @@ public struct TakeRequest: DescribedMessage {
 
 public struct TakeResponse: DescribedMessage {
     public var header: ResponseHeader?
-    /// The same in all queues.
+    /// The fencing token, which is the same in all queues.
     public var token: Int64 = 0
-    /// Whether the request holds all its locks, or leads. If not, `Wait` returns once it does.
+    /// Whether the request holds all its locks, or has won its election. If not, `Wait` returns once it does.
     public var held = false
     /// The tokens as text, in the order of the names.
     public var fences: [String] = []
@@ -117,13 +117,13 @@ public struct TakeResponse: DescribedMessage {
     ]
 }
 
-/// Identifies the entries of a request by their token, to wait until they hold or to release them.
+/// Identifies the entries of a request by their token, to wait until they are granted or to release them.
 public struct PlaceRequest: DescribedMessage {
     public var name = ""
     public var token: Int64 = 0
-    /// In place of ``name``.
+    /// The names of several locks, in place of ``name``.
     public var names: [String] = []
-    /// In place of ``name``.
+    /// The name of an election, in place of ``name``.
     public var election: [UInt8] = []
     /// For Release: whether the delay of a holder begins, as at the end of its lease.
     public var beginDelay = false
@@ -173,7 +173,7 @@ public struct PlaceResponse: DescribedMessage {
     ]
 }
 
-/// Takes away what a lease holds, without letting the next holder begin beside the former one.
+/// Takes away what a lease holds, without letting the next holder start while the former one may still run.
 public struct BreakRequest: DescribedMessage {
     public var lease: Int64 = 0
 
@@ -207,7 +207,7 @@ public struct FinishRecoveryRequest: DescribedMessage {
 /// Requests the holders and waiters of a lock, or the candidates of an election.
 public struct DescribeLockRequest: DescribedMessage {
     public var name = ""
-    /// In place of ``name``.
+    /// The name of an election, in place of ``name``.
     public var election: [UInt8] = []
     /// The most places in the response; 0 for a thousand.
     public var limit: UInt32 = 0

@@ -25,9 +25,10 @@ public struct MigrationApplyRequest: DescribedMessage {
     public var completeUnixMilliseconds: UInt64 = 0
     /// For a mirror's report: the latest bookmark of the source, as in ``TimeResponse``.
     public var sourceBookmark = ""
-    /// For a claim: 1 more than the attempt in the status that its sender has read. With another attempt it is rejected. 0 for any.
+    /// For a claim: 1 plus the attempt number in the status that its sender has read. The claim is rejected if the
+    /// attempt is another one by now. 0 accepts any.
     public var afterAttempt: UInt64 = 0
-    /// For a mirror's report: that of the source, as in ``TimeResponse``.
+    /// For a mirror's report: the longest hold time of the source, as in ``TimeResponse``.
     public var longestHoldMilliseconds: UInt64 = 0
 
     public init() {}
@@ -80,9 +81,9 @@ public struct MigrationResponse: DescribedMessage {
     public var silentMilliseconds: UInt64 = 0
     /// As in the response of Time. It is set in every state.
     public var history: UInt64 = 0
-    /// The same in a cluster and in all its restores, moves and takeovers. 0 from members of 0.3.0.
+    /// An ID that is the same in a cluster and in all its restores, moves and takeovers. 0 from members of 0.3.0.
     public var origin: UInt32 = 0
-    /// That of the mirror's last report; empty for etcd.
+    /// The source's bookmark in the mirror's last report; empty for etcd.
     public var sourceBookmark = ""
     /// Whether a new copy is being made. The other fields describe the old one, which stays until then.
     public var copiesAgain = false
@@ -156,7 +157,7 @@ public struct MigrationRulesResponse: DescribedMessage {
 public struct MigrationLeasesRequest: DescribedMessage {
     /// At most 2,048.
     public var ids: [Int64] = []
-    /// None of them had ended at this revision. The call fails as compacted if one may be forgotten.
+    /// None of the leases had ended at this revision. The call fails as compacted if the record of one may be gone.
     public var revision: Int64 = 0
 
     public init() {}
@@ -251,7 +252,7 @@ extension AnyMethod {
     public static let migrationRules = Method<MigrationRulesRequest, MigrationRulesResponse>(
         "/holdfast.v1.Migration/Rules", .unary, json: .standard, page: .none,
         access: .root, effect: .read, needs: .read)
-    /// It tells no more than Lease/LeaseTimeToLive does.
+    /// It reveals no more than Lease/LeaseTimeToLive does.
     public static let migrationLeases = Method<MigrationLeasesRequest, MigrationLeasesResponse>(
         "/holdfast.v1.Migration/Leases", .unary, json: .standard, page: .none,
         access: .anyUser, effect: .read, needs: .read)

@@ -102,7 +102,8 @@ public struct OutcomeResponse: DescribedMessage {
 
 /// Requests the cluster time, which determines when request IDs with an expiry expire.
 public struct TimeRequest: DescribedMessage {
-    /// For the libraries of 0.3.0: that of an earlier response, to find out whether the cluster was set back since.
+    /// For the libraries of 0.3.0: the bookmark of an earlier response, to find out whether the cluster was set back
+    /// since.
     public var bookmark = ""
     /// For a stream: the revision and the term in the last header that it has received since the bookmark.
     public var revision: Int64 = 0
@@ -139,7 +140,8 @@ public struct TimeResponse: DescribedMessage {
     public var bookmarkTerm: UInt64 = 0
     /// Whether the request's bookmark is known to be neither of this history nor of one that restores have turned into it.
     public var unrelated = false
-    /// The highest TTL plus delay with which anything was held. A copy of this cluster waits so long after it opens.
+    /// The highest TTL plus lock delay with which anything was held. A copy of this cluster waits this long after it
+    /// opens.
     public var longestHoldMilliseconds: UInt64 = 0
 
     public init() {}

@@ -42,10 +42,10 @@ public struct PartitionLoadMessage: DescribedMessage {
 
 public struct PartitionLoadsResponse: DescribedMessage {
     public var header: ResponseHeader?
-    /// Those with a recent report.
+    /// The partitions with a recent report.
     public var partitions: [UInt64] = []
     public var loadsMilli: [UInt64] = []
-    /// Partitions with a key that alone has more than the mean load of a member.
+    /// Partitions with a key that alone has more than the mean load of a worker.
     public var hot: [PartitionLoadMessage] = []
 
     public init() {}

@@ -72,7 +72,7 @@ public struct ConsumerGroupMessage: DescribedMessage {
     ]
 }
 
-/// Assigns a range of partitions to a member as long as it is in the group.
+/// Assigns a range of partitions to a worker as long as it is in the group.
 public struct PartitionPinMessage: DescribedMessage {
     public var first: UInt32 = 0
     public var last: UInt32 = 0
@@ -86,7 +86,7 @@ public struct PartitionPinMessage: DescribedMessage {
     ]
 }
 
-/// A member of a partition group.
+/// A worker in a partition group.
 public struct PartitionMemberMessage: DescribedMessage {
     public var memberName = ""
     public var weight: UInt32 = 0
@@ -118,7 +118,8 @@ public struct PartitionBlockMessage: DescribedMessage {
     public var standbys: [Int64] = []
     public var shapes: [PartitionShapeMessage] = []
     public var causes: [Int64] = []
-    /// Not stored. Only in the table and the watch of a member: the tokens of its partitions, and empty texts for the others.
+    /// Not stored. Only in the table and the watch of a worker: the tokens of its partitions, and empty texts for the
+    /// others.
     public var fences: [String] = []
 
     public init() {}

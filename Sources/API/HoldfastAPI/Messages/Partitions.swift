@@ -29,11 +29,11 @@ public struct UpdatePartitionsRequest: DescribedMessage {
 
 /// First clears and removes what it names, and then sets and adds `settings`.
 public struct PartitionUpdateMessage: DescribedMessage {
-    /// Settings that have their default here do not change. Members and pins are added to the lists.
+    /// Settings that have their default here do not change. Workers and pins are added to the lists.
     public var settings: PartitionSettingsMessage?
     /// The names of settings that get their default again. `balance` ends the assignor LOAD.
     public var clear: [String] = []
-    /// The names of members that leave the lists.
+    /// The names of workers that leave the lists.
     public var uncordon: [String] = []
     public var undrain: [String] = []
     public var unpin: [String] = []
@@ -51,7 +51,7 @@ public struct JoinPartitionsRequest: DescribedMessage {
     public var group = ""
     public var member: PartitionMemberMessage?
     public var lease: Int64 = 0
-    /// Whether to wait as the successor of a member that has the name, instead of failing.
+    /// Whether to wait as the successor of a worker that has the name, instead of failing.
     public var wait = false
     public var transaction: [UInt8] = []
 
@@ -73,7 +73,7 @@ public struct JoinConsumersRequest: DescribedMessage {
     public var wait = false
     public var topic = ""
     public var partitions: UInt32 = 0
-    /// Names how the member gets the key of a message; empty to divide the messages by their offsets.
+    /// Names how the worker gets the key of a message; empty to divide the messages by their offsets.
     public var key = ""
 
     public init() {}
@@ -131,7 +131,7 @@ public struct RemovePartitionsRequest: DescribedMessage {
 /// The response to all requests that change a group.
 public struct PartitionsResponse: DescribedMessage {
     public var header: ResponseHeader?
-    /// The number of the new member, after a join.
+    /// The number of the new worker, after a join.
     public var member: Int64 = 0
     public var transaction: [UInt8] = []
 
@@ -148,7 +148,7 @@ public struct PartitionsRequest: DescribedMessage {
     public var group = ""
     public var partitions: [UInt64] = []
     public var key: [UInt8] = []
-    /// For the table: the number of the member whose fencing tokens the blocks are to have.
+    /// For the table: the number of the worker whose fencing tokens the blocks are to have.
     public var member: Int64 = 0
 
     public init() {}
@@ -166,7 +166,7 @@ public struct PartitionTableResponse: DescribedMessage {
     /// The common prefix of the group's keys, for a watch that starts at the next revision.
     public var prefix: [UInt8] = []
     public var settings: PartitionSettingsMessage?
-    /// The numbers of the members, in the order of `members`.
+    /// The numbers of the workers, in the order of `members`.
     public var numbers: [Int64] = []
     public var members: [PartitionMemberMessage] = []
     public var blocks: [PartitionBlockMessage] = []

@@ -93,13 +93,13 @@ public struct FinishItemRequest: DescribedMessage {
 
     public var queue: [UInt8] = []
     public var action = Action.release
-    /// That of the request to `Take`.
+    /// The mark in the request to `Take`.
     public var mark: [UInt8] = []
-    /// These three are those of its response.
+    /// This field and the next two are those of the response of `Take`.
     public var id: [UInt8] = []
     public var token: Int64 = 0
     public var attempt: UInt64 = 0
-    /// With `RELEASE`, in place of those three: the lease of a `Take` that has had no response.
+    /// With `RELEASE`, in place of those three fields: the lease of a `Take` that has had no response.
     public var lease: Int64 = 0
     /// With `RELEASE`: the item comes back only when this lease ends.
     public var delayLease: Int64 = 0

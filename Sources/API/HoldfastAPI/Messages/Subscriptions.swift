@@ -148,7 +148,8 @@ public struct ConsumerPosition: DescribedMessage {
     ]
 }
 
-/// The payload of a message in the topic `$audit`: one registry change. User, time and revision are in the message itself.
+/// The payload of a message in the registry journal, the topic `$audit`: one change of a registry. User, time and
+/// revision are in the message itself.
 public struct AuditRecord: DescribedMessage {
     /// The key that was checked for the caller's permission. All keys in this message lack their common prefix of ten bytes.
     public var subject: [UInt8] = []

@@ -2,7 +2,7 @@ public import EtcdAPI
 internal import Protobuf
 
 extension AnyMethod {
-    /// Every method of the API. A member serves them all, and refers to each by its place in this list.
+    /// Every method of the API. A member serves them all, and refers to each by its index in this list.
     public static let all: [AnyMethod] = Array(
         [
             ofKV, ofWatch, ofLease, ofCluster, ofMaintenance, ofAuth, ofLock, ofElection, ofOperations, ofBatches,
