@@ -58,7 +58,6 @@ extension Topic {
     /// in order, at least once. Each partition is a consumer whose name begins with `GROUP/NUMBER`, and reads the whole
     /// topic: more partitions share the processing, not the reading.
     ///
-    ///
     /// A partition commits its own messages at once. With N partitions, it commits past the messages of other
     /// partitions after N messages or N seconds, and sooner if the topic keeps less than four times that.
     ///
