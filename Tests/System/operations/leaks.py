@@ -1,4 +1,4 @@
-"""The drill of leaked-key.md: keys and a password leak in turn, each with a connection open. Then the CAs are replaced."""
+"""The drill of leaked-key.md: keys and a password leak in turn, each with a connection open. Then the CAs change."""
 
 import json
 import re
