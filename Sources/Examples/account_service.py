@@ -1,4 +1,4 @@
-"""An account service. Sources/Manual/tutorials/example.md explains it, and AccountService/main.swift is the same in Swift."""
+"""An account service. Sources/Manual/explanations/account-service.md explains it, and AccountService/main.swift is the same in Swift."""
 
 import contextlib
 import logging

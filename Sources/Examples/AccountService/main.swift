@@ -1,4 +1,4 @@
-// An account service. Sources/Manual/tutorials/example.md explains it, and account_service.py is the same in Python.
+// An account service. Sources/Manual/explanations/account-service.md explains it, and account_service.py is the same in Python.
 
 import Foundation
 import Holdfast

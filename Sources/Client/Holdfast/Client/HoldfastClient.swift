@@ -36,7 +36,7 @@ public struct HoldfastClient: Sendable {
 
     /// Creates a client whose ``run()`` also ends when a function returns.
     ///
-    /// With `gracefulShutdown` of swift-service-lifecycle the client is a service that ends on SIGTERM; see <doc:GettingStarted>.
+    /// With `gracefulShutdown` of swift-service-lifecycle the client is a service that ends on SIGTERM; see <doc:Connecting>.
     ///
     /// - Parameter end: called by ``run()`` in a child task. ``run()`` ends when this function returns or throws.
     public init(_ configuration: Configuration, until end: @escaping @Sendable () async throws -> Void) {
@@ -47,7 +47,7 @@ public struct HoldfastClient: Sendable {
     /// or when the function of ``init(_:until:)`` returns.
     ///
     /// Call it once, in a task of its own. Earlier requests wait for it until their timeout, and then fail with ``HoldfastError/Code/notRunning``.
-    /// <doc:GettingStarted> shows how SIGTERM ends it in a service group of swift-service-lifecycle.
+    /// <doc:Connecting> shows how SIGTERM ends it in a service group of swift-service-lifecycle.
     ///
     /// - Throws: ``HoldfastError`` if the system has no thread or file descriptor left, or if the TLS settings are not valid.
     ///   It does not end because members are unreachable.
