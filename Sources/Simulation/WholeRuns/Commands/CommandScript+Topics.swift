@@ -51,7 +51,7 @@ extension CommandScript {
                 try await worker.client.clock.sleep(for: .milliseconds(700))
                 if try await isReached() { return }
             }
-            require(!calm.holds, "a consumer does not \(what): it has got \(seen.value.sorted())")
+            require(!calm.holds || window.hasRecovery, "a consumer does not \(what): it has got \(seen.value.sorted())")
             throw earlyEnd
         }
         try await wait(for: "commit") {

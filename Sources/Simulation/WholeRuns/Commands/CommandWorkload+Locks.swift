@@ -132,8 +132,7 @@ extension CommandWorkload {
         if worker.pickFlags(["--ttl"], ["--observe"]) == ["--observe"] {
             call = CommandLineCall(["elect", name, "--observe"], formats: [.json]) { window, _ in
                 // An election has no winner while the cluster waits for former holders.
-                let waits = window.revisions.contains { window.history?.isRecovering(at: $0) == true }
-                return (leaders(window) + (waits ? [nil] : [])).map {
+                (leaders(window) + (window.hasRecovery ? [nil] : [])).map {
                     .done(json: ["leader.value": $0?.value.base64 ?? "", "leader.token": "\($0?.created.number ?? 0)"])
                 }
             }

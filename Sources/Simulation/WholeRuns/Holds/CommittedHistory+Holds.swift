@@ -131,3 +131,8 @@ extension Window {
         }
     }
 }
+
+extension Window {
+    /// Whether the cluster waited for former holders at some moment. It grants no lock and no partition then.
+    var hasRecovery: Bool { revisions.contains { history?.isRecovering(at: $0) == true } }
+}
