@@ -1,4 +1,4 @@
-"""Whole simulations with seeds that follow from the sources, so that each commit gets others, and always the same."""
+"""Whole simulations with seeds that follow from the code, so that each change gets others, and always the same."""
 
 import hashlib
 import subprocess
@@ -13,7 +13,7 @@ def first_seed() -> int:
     digest = hashlib.sha256()
     for folder in ["Sources", "Tests", "cluster", "chaos"]:
         for path in sorted((ROOT / folder).rglob("*")):
-            if path.suffix in {".swift", ".py", ".md"} and path.is_file():
+            if path.suffix in {".swift", ".py"} and path.is_file():
                 digest.update(path.read_bytes())
     return int.from_bytes(digest.digest()[:4])
 
