@@ -52,7 +52,7 @@ public enum Workload: String, Hashable, Sendable, CaseIterable {
         case .topic: "messages of a topic; all subscribers must receive each once, in the same order"
         case .unique: "unique names; each may have one owner at a time"
         case .partition: "partitions of a group of workers; each may have one owner at a time"
-        case .election: "elections; each may have one leader at a time"
+        case .election: "elections; each may have one winner at a time"
         case .mirror:
             "keys that are created, changed and deleted, and clients that keep a copy by list and watch; each copy must"
                 + " equal the store at its revision"

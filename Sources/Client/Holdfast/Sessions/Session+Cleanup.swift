@@ -43,7 +43,7 @@ extension Session {
         if subjects.allSatisfy({ cleanups[$0] == nil }) {
             guard let error = await failure(of: cleanup) else { return }
             client.configuration.log(
-                .warning, "a release has failed, and is repeated",
+                .warning, "a release has failed, and is retried",
                 ["of": subjects.joined(separator: ", "), "reason": error.message])
         }
         #if Mutations

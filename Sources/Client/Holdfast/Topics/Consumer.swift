@@ -54,7 +54,7 @@ public final class Consumer: Sendable {
         if let batch = state.withLock({ $0.owesResult ? $0.uncommitted : nil }) {
             throw HoldfastError(
                 .failedPrecondition, .notApplied,
-                "the commit of consumer \(share.consumer) from offset \(batch.lowerBound) has failed: repeat it before you read on, or call commit() without a transaction to skip those messages"
+                "the commit of consumer \(share.consumer) from offset \(batch.lowerBound) has failed: retry it before you read on, or call commit() without a transaction to skip those messages"
             )
         }
         while let batch = try await read(atMost: count) {

@@ -1,4 +1,4 @@
-"""Work that runs each time that this process has a lock or a leadership."""
+"""Work that runs each time that this process holds a lock or wins an election."""
 
 import contextlib
 from collections.abc import Awaitable, Callable
@@ -39,7 +39,7 @@ class Campaigns(Locks):
         is set. After LockLost, Unavailable and LimitReached it starts again. The other arguments are those of `lock`.
         """
         return await self._at_each_turn(
-            f"the leader of {name}",
+            f"the winner of {name}",
             lambda: self.leadership(name, value, stop=stop, ttl=ttl, max_hold=max_hold, lock_delay=lock_delay),
             work,
             stop,

@@ -1,4 +1,4 @@
-"""Local copies that the client keeps up to date: of the keys of a prefix, of a leader, and of a partition table."""
+"""Local copies that the client keeps up to date: of the keys of a prefix, of an election, and of a partition table."""
 
 import contextlib
 import copy
@@ -296,7 +296,7 @@ class _Leader(AsyncFollower[KeyValue | None]):
         self._name = name
 
     async def _follow(self) -> None:
-        """A leader ends with its key. Without one, any new key may be a candidate."""
+        """A winner's term ends with its key. Without one, any new key may be a candidate."""
         while True:
             self._publish(leader := await self._client.leader(self._name))
             if leader:
@@ -366,7 +366,7 @@ class Following(Locks):
     def follow_leader(
         self, name: str, *, stop: Stop | None = None
     ) -> contextlib.AbstractAsyncContextManager[AsyncFollower[KeyValue | None]]:
-        """Keeps the result of `leader` up to date during the block. It is None while no one leads.
+        """Keeps the result of `leader` up to date during the block. It is None while there is no winner.
 
         with holdfast.follow_leader("scheduler") as leaders:
             for leader in leaders:

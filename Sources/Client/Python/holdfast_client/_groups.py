@@ -1,4 +1,4 @@
-"""Consumer groups: members that share the messages of a topic."""
+"""Consumer groups: workers that share the messages of a topic."""
 
 import contextlib
 import math
@@ -63,7 +63,7 @@ class Groups(Topics, Partitions):
         zone: str = "",
         grace: float | None = None,
     ) -> None:
-        """Joins a consumer group, and runs `work` for each partition that this member gets, as `join` does.
+        """Joins a consumer group, and runs `work` for each partition that this worker gets, as `join` does.
 
             def work(messages):
                 while batch := messages.next_batch(100):
@@ -72,10 +72,10 @@ class Groups(Topics, Partitions):
             holdfast.consume_group("orders", "billing", "worker-1", work, key=lambda order: order.text.split()[0])
 
         The messages end when the work has to return, and it can still commit then. After a reset it runs again.
-        `partition_table(group).owner_of(key)` finds the member that has the messages of a key.
+        `partition_table(group).owner_of(key)` finds the worker that has the messages of a key.
 
         key: messages with the same key are in the same partition. Without it they are divided by their offsets.
-            All members must have the same function, in every language, or messages are skipped.
+            All workers must have the same function, in every language, or messages are skipped.
         partitions: up to 1,024. It cannot be changed later.
         """
 

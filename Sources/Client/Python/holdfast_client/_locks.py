@@ -33,7 +33,7 @@ _WATCH_DELAY = 0.05
 
 
 class HeldLock(Hold):
-    """A lock, several locks with one token, or a leadership."""
+    """A lock, several locks with one token, or an election that this process has won."""
 
     def __init__(self, entry: Entry, session: Session) -> None:
         super().__init__(session._cluster, entry.terms.title, session, entry.token, entry.fences)
@@ -161,7 +161,7 @@ class Locks(Keys):
         return self._holding(terms, wait, max_hold)
 
     async def leader(self, name: str) -> KeyValue | None:
-        """The leader of an election, with the value that it has announced. `created` is its token."""
+        """The winner of an election, with the value that it has announced. `created` is its token."""
         while True:
             try:
                 queue = await self._read(f"{LOCKS}/describe", {"election": _wire.encode(name), "limit": 1})

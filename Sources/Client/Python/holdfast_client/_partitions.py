@@ -1,4 +1,4 @@
-"""Members of a partition group, which share work."""
+"""Workers of a partition group, which share work."""
 
 import contextlib
 import heapq
@@ -26,7 +26,7 @@ _WARNING_SECONDS = 5
 
 
 class Partition(Hold):
-    """A partition that this member owns. Its token is its epoch."""
+    """A partition that this worker owns. Its token is its epoch."""
 
     def __init__(self, session: Session, group: str, number: int, table: PartitionTable) -> None:
         cluster, assignment = session._cluster, table._assignments[number]
@@ -78,7 +78,7 @@ class Partition(Hold):
         self._stopping.set()
 
     def _stop(self, grace: float) -> None:
-        """The member calls it again and again until the work has returned."""
+        """The worker calls it again and again until the work has returned."""
         now = self._cluster.runtime.now()
         if self._stopped_at == math.inf:
             self._stopped_at = now
@@ -103,7 +103,7 @@ def _check_open(holds: list[Hold]) -> None:
 
 
 class _Member:
-    """A member of a group during one session."""
+    """A worker of a group during one session."""
 
     def __init__(
         self, client: "Partitions", session: Session, group: str, name: str, joined: JSON, work: Work, grace: float
@@ -152,7 +152,7 @@ class _Member:
             if self._failure:
                 raise self._failure
             if stop.is_set():
-                raise LockLost("the member is leaving")
+                raise LockLost("the worker is leaving")
             _check_open(self._outer)
             return self._check()
 
@@ -164,7 +164,7 @@ class _Member:
                 raise
 
         follower = self._client._runtime.spawn(follow, f"holdfast group {self._group}")
-        # The other members wait for its partitions, so it must not notice the stop only at its next poll.
+        # The other workers wait for its partitions, so it must not notice the stop only at its next poll.
         waiter = self._client._runtime.notify(stop, self._wake)
         self._goes_on = lambda: self._session.valid and not stop.is_set()
         try:
@@ -195,7 +195,7 @@ class _Member:
             finally:
                 follower.cancel()
                 for partition in self._running.values():
-                    partition._lose("its member has left", is_expected=True)
+                    partition._lose("its worker has left", is_expected=True)
 
     async def _follow(self) -> None:
         client, backoff = self._client, Backoff(self._client._runtime)
@@ -215,14 +215,14 @@ class _Member:
                 return
 
     async def _follow_moves(self, first: PartitionTable) -> None:
-        """Its tables are current only for this member's partitions and name."""
+        """Its tables are current only for this worker's partitions and name."""
         keys, own = _wire.key_range(first._prefix, True), f"Holdfast-Partition-Member: {self._number}"
         table: PartitionTable | None = first
         watch = _Watch(self._client._cluster, keys, first.revision, self.cursor, check_of(self._session), own)
         with contextlib.closing(watch) as events:
             while table:
                 self._table = table
-                # Also while the member waits for its work to stop.
+                # Also while the worker waits for its work to stop.
                 for partition in list(self._running.values()):
                     assignment = table._assignments.get(partition.number)
                     if not assignment or (assignment.owner, assignment.epoch) != (self._number, partition.token):
@@ -233,9 +233,9 @@ class _Member:
 
     async def _settle(self, table: PartitionTable, check: Check) -> None:
         """Starts and stops work as the table requires. A partition is released only after its work has returned."""
-        # A member that waits for an earlier one with its name is not in the table yet.
+        # A worker that waits for an earlier one with its name is not in the table yet.
         if not any(number <= self._number and member.name == self._name for number, member in table._members.items()):
-            raise LockLost(f"member {self._name} was removed from group {self._group}")
+            raise LockLost(f"worker {self._name} was removed from group {self._group}")
         releases: dict[int, int] = {}
         for number, assignment in table._assignments.items():
             is_own, partition = assignment.owner == self._number, self._running.get(number)
@@ -265,7 +265,7 @@ class _Member:
             )
 
     def _record(self, error: BaseException, partition: Partition) -> None:
-        """An error of the work ends this session's member. `join` decides what follows."""
+        """An error of the work ends this session's worker. `join` decides what follows."""
         if isinstance(error, Stopped) and partition.stopped.is_set():
             return
         earlier: BaseException | None = error
@@ -334,7 +334,7 @@ class Partitions(Keys):
     async def create_group(self, group: str, partitions: int, *, by_load: bool = False, split: bool = False) -> bool:
         """Creates it unless it exists, and returns whether it is new.
 
-        by_load: partitions move by the load that members report.
+        by_load: partitions move by the load that workers report.
         split: hot ones are also divided.
         """
         record = f"\0holdfast/partition/{group}/settings"
@@ -361,7 +361,7 @@ class Partitions(Keys):
         zone: str = "",
         grace: float | None = None,
     ) -> None:
-        """Runs `work` for each partition that this member gets, until `stop` is set, or an exception.
+        """Runs `work` for each partition that this worker gets, until `stop` is set, or an exception.
 
             def work(partition):
                 while not partition.stopped.wait(1):
@@ -370,7 +370,7 @@ class Partitions(Keys):
             holdfast.join("orders", "worker-1", work)
 
         Each partition has a thread or task. When it has to move, `stopped` is set; the next owner begins after `work`
-        has returned. An outage stops the work, and the member keeps its partitions. While another member has the name
+        has returned. An outage stops the work, and the worker keeps its partitions. While another worker has the name
         it waits, and then gets that one's partitions.
 
         grace: only for asyncio. A task that has not returned so many seconds after `stopped` is cancelled.
@@ -395,22 +395,22 @@ class Partitions(Keys):
         }
         stop, backoff, check = stop or Never(), Backoff(self._runtime), self._check()
         joined: _Member | None = None
-        # Those of the last session in which the member had joined.
+        # Those of the last session in which the worker had joined.
         errors: list[BaseException] = []
 
         def check_until_stop() -> float:
             if stop.is_set() and not joined:
-                raise Unavailable("the member was stopped before it had joined")
+                raise Unavailable("the worker was stopped before it had joined")
             return check()
 
         def check_of_resumption() -> float:
             if stop.is_set():
-                raise LockLost("the member is leaving")
+                raise LockLost("the worker is leaving")
             _check_open(self._holds())
             return check()
 
         async def serve(lease: Lease, response: JSON) -> None:
-            """In one session after the other, for as long as the lease and the member exist."""
+            """In one session after the other, for as long as the lease and the worker exist."""
             nonlocal joined, errors
             while True:
                 session = await lease.confirmed(check_of_resumption)
@@ -437,7 +437,7 @@ class Partitions(Keys):
                     request = {**fields, "group": group, "member": member, "lease": lease.id}
                     await serve(lease, await self._join(path, request))
             except RESTARTING as error:
-                # Before the member has joined, only a token of the parent process can be stale.
+                # Before the worker has joined, only a token of the parent process can be stale.
                 if isinstance(error, LockLost) and error.code and not joined and self._cluster.configuration.fences:
                     raise
                 if not all(isinstance(each, RESTARTING) for each in errors):
@@ -455,7 +455,7 @@ class Partitions(Keys):
             except Conflict as error:
                 if error.code != "TAKEN":
                     raise
-            log.warning("waiting until the other member with the name %s has left", request["member"]["name"])
+            log.warning("waiting until the other worker with the name %s has left", request["member"]["name"])
             return await self._write_for_blocks(path, {**request, "wait": True})
         except (Conflict, NotFound) as error:
             # The lease may have expired meanwhile.

@@ -1,4 +1,4 @@
-"""The table of a partition group: which partition has a key, and which member has a partition."""
+"""The table of a partition group: which partition has a key, and which worker has a partition."""
 
 import base64
 import bisect

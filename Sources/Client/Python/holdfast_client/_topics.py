@@ -125,7 +125,7 @@ class Consuming(Subscription):
         if self._owes_result:
             raise InvalidRequest(
                 f"the commit of consumer {self._name} from offset {self._first} has failed: "
-                "repeat it before you read on, or call commit() without writes to skip those messages"
+                "retry it before you read on, or call commit() without writes to skip those messages"
             )
 
     async def _follow_reset_after(self, error: HistoryGone, until: float) -> bool:

@@ -44,7 +44,7 @@ public enum BackupFileError: Error, Hashable, Sendable {
         case .valueTooLarge(let revision):
             "revision \(revision) has a key and value of more than 64 MiB. Delete it in etcd, compact it, and save another snapshot"
         case .auth(let error):
-            "its users and roles cannot be used (\(error)); see the limits on the manual's page on security"
+            "its users and roles cannot be used (\(error)); see the manual's page on limits"
         }
     }
 }

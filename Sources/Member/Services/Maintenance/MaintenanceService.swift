@@ -137,7 +137,7 @@ extension MaintenanceService {
         guard call.memberFacts.backupsBeingSent < Self.backupsMax else {
             throw RequestError(
                 .resourceExhausted,
-                "holdfast: this member already sends its maximum of \(Self.backupsMax) snapshots; retry later", .wait)
+                "holdfast: this member already sends its maximum of \(Self.backupsMax) backups; retry later", .wait)
         }
         let caller = try member.caller(of: call)
         if backupThread == nil {
