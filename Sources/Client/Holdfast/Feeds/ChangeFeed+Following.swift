@@ -87,19 +87,23 @@ extension ChangeFeed {
 
     /// ``follow(timeToLive:isolation:rebuild:apply:)`` for the holder of the lock.
     ///
-    /// - Parameter commitsWhenCancelled: for closures that return only if their work is complete.
+    /// - Parameters:
+    ///   - commitsWhenCancelled: for closures that return only if their work is complete.
+    ///   - batchMax: the maximum number of events in a batch, unless one revision has more.
     package func followAlone(
-        commitsWhenCancelled: Bool = false, isolation: isolated (any Actor)? = #isolation,
+        commitsWhenCancelled: Bool = false, batchMax: Int = FeedChanges.eventsMax,
+        isolation: isolated (any Actor)? = #isolation,
         rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
         try await HoldfastClient.$waitsForRate.withValue(true) {
-            try await read(isFinal: commitsWhenCancelled, rebuild: rebuild, apply: apply)
+            try await read(isFinal: commitsWhenCancelled, batchMax: batchMax, rebuild: rebuild, apply: apply)
         }
     }
 
     private func read(
-        isFinal: Bool, isolation: isolated (any Actor)? = #isolation, rebuild: (KeyPages) async throws -> Void,
+        isFinal: Bool, batchMax: Int, isolation: isolated (any Actor)? = #isolation,
+        rebuild: (KeyPages) async throws -> Void,
         apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
         var needsSnapshot = false
@@ -116,7 +120,7 @@ extension ChangeFeed {
                 }
                 try await withChanges { changes in
                     while true {
-                        try await process(changes, isFinal: isFinal, apply)
+                        try await process(changes, isFinal: isFinal, batchMax: batchMax, apply)
                         isAtSnapshot = false
                     }
                 }
@@ -167,16 +171,17 @@ extension ChangeFeed {
 
     /// Processes batches up to the next commit.
     private func process(
-        _ changes: FeedChanges, isFinal: Bool, isolation: isolated (any Actor)? = #isolation,
+        _ changes: FeedChanges, isFinal: Bool, batchMax: Int, isolation: isolated (any Actor)? = #isolation,
         _ apply: (WatchEventBatch, inout Transaction.Operations) async throws -> Void
     ) async throws {
-        var (batch, uncommitted) = (try await changes.next(checksPosition: true), WatchEventBatch?.none)
+        var batch = try await changes.next(atMost: batchMax, checksPosition: true)
+        var uncommitted: WatchEventBatch?
         let due = client.clock.now + Self.sharedCommitTime
         let mayShare = { !isFinal && changes.hasBatch && !Task.isCancelled && client.clock.now < due }
         do {
             while try await !process(batch, of: changes, isFinal: isFinal, mayShare: mayShare, apply) {
                 uncommitted = batch
-                batch = try await changes.next()
+                batch = try await changes.next(atMost: batchMax)
             }
         } catch {
             guard let uncommitted else { throw error }

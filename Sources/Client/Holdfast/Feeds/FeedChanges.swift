@@ -16,7 +16,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
     public typealias Failure = HoldfastError
 
     /// The limit is low enough that a commit can have one write for each event.
-    static let eventsMax = 100
+    package static let eventsMax = 100
     /// A batch without events is delivered only after this many revisions, or after a compaction, because each commit
     /// creates a revision itself.
     private static let idleRevisionsMin: Int64 = 1_000
@@ -84,9 +84,9 @@ public final class FeedChanges: AsyncSequence, Sendable {
 
     /// - Parameter checksPosition: whether to detect a deleted position while waiting. Otherwise only a commit detects
     ///   it.
-    func next(checksPosition: Bool = false, isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError)
-        -> WatchEventBatch
-    {
+    func next(
+        atMost count: Int = eventsMax, checksPosition: Bool = false, isolation: isolated (any Actor)? = #isolation
+    ) async throws(HoldfastError) -> WatchEventBatch {
         var checked = stored.withLock { $0.written }
         while reading.withLock({ $0.waiting.isEmpty }) {
             var batch: WatchEventBatch
@@ -112,7 +112,7 @@ public final class FeedChanges: AsyncSequence, Sendable {
                 throw HoldfastError(.snapshotNeeded, .notApplied, "the position of feed \(feed.name) was deleted")
             }
         }
-        let most = feed.client.configuration.instruments.slice(Self.eventsMax)
+        let most = feed.client.configuration.instruments.slice(count)
         return reading.withLock { $0.take(atMost: most) }
     }
 
