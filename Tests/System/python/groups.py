@@ -282,3 +282,34 @@ def test_group_with_a_swift_process(lab: Lab) -> None:
         processes = {one["name"]: one["process"] for one in found}
         expect("a member names its process", processes["python"], f"{socket.gethostname()} pid {os.getpid()}")
         expect("offsets have no route", table.routes_keys, False)
+
+
+def test_one_thread_watches_the_clock(lab: Lab) -> None:
+    _, holdfast = start(lab)
+    holdfast.create_group("jobs", partitions=20)
+    waits: dict[threading.Thread, float | None] = {}
+    partitions, stop, wait = {}, threading.Event(), threading.Event.wait
+
+    def recording(event: threading.Event, seconds: float | None = None) -> bool:
+        waits[threading.current_thread()] = seconds
+        return wait(event, seconds)
+
+    def work(partition: client.Partition) -> None:
+        partitions[threading.current_thread()] = partition
+        partition.stopped.wait()
+
+    def polling() -> list[threading.Thread]:
+        return [thread for thread in list(partitions) if thread.is_alive() and waits.get(thread, 2) <= 1]
+
+    with mock.patch.object(threading.Event, "wait", recording), ThreadPoolExecutor() as pool:
+        joined = pool.submit(holdfast.join, "jobs", "w", work, stop=stop, ttl=TTL)
+        try:
+            wait_until("all work waits", lambda: len(partitions) == 20 and partitions.keys() <= waits.keys())
+            expect("one thread polls", len(polling()), 1)
+            (first,) = polling()
+            partitions[first].stopped.set()
+            wait_until("another thread takes that over", lambda: polling() not in ([], [first]))
+            expect("and no other", len(polling()), 1)
+        finally:
+            stop.set()
+        joined.result()

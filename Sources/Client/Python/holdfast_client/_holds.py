@@ -45,16 +45,38 @@ class LossEvent(threading.Event):
         """With `stop` it is also set once that is."""
         super().__init__()
         self._hold, self._stop, self._step = hold, stop, POLL_SECONDS if stop else _WAIT_SECONDS_MAX
+        self._wakes: list[threading.Event] = []
+
+    def set(self) -> None:
+        super().set()
+        for wake in list(self._wakes):
+            wake.set()
 
     def is_set(self) -> bool:
         return super().is_set() or not self._hold.valid or is_stopped(self._stop)
 
     def wait(self, timeout: float | None = None) -> bool:
-        now = self._hold._cluster.runtime.now
+        """Of the threads that wait for one deadline, only the first watches the clock. It wakes the next as it leaves.
+
+        If thousands of threads woke at each deadline, they would keep the renewal from the interpreter's lock.
+        """
+        now, wake, waiters = self._hold._cluster.runtime.now, threading.Event(), self._hold._waiters
         until = math.inf if timeout is None else now() + timeout
-        while not self.is_set() and now() < until:
-            super().wait(min(until, self._hold._valid_until(), now() + self._step) - now())
-        return self.is_set()
+        try:
+            self._wakes.append(wake)
+            waiters.append(wake)
+            while not self.is_set() and now() < until:
+                watches = self._stop or waiters[0] is wake
+                look_at = min(self._hold._valid_until(), now() + self._step) if watches else math.inf
+                wake.wait(min(min(until, look_at) - now(), threading.TIMEOUT_MAX))
+                wake.clear()
+            return self.is_set()
+        finally:
+            for events in (self._wakes, waiters):
+                with contextlib.suppress(ValueError):
+                    events.remove(wake)
+            for first in waiters[:1]:
+                first.set()
 
 
 class Hold:
@@ -86,6 +108,8 @@ class Hold:
         #: After a fork in its block: one byte that all these processes share, which is 1 after an orderly release.
         self._shared_release: memoryview | None = None
         self._listeners: list[Callable[[], None]] = []
+        #: One event for each thread that waits for its loss. Holds that always have the same deadline share the list.
+        self._waiters: list[threading.Event] = []
         #: The work that relies on it, each with the time at which `max_hold` ends that.
         self._work: dict[object, float] = {}
         if parent:

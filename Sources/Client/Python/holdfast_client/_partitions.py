@@ -33,7 +33,7 @@ class Partition(Hold):
         # Members of 0.3.0 return no token.
         fence = assignment.fence or f"partition/{_wire.escape(f'{group}/{number}')}={assignment.epoch}"
         super().__init__(cluster, f"partition {number} of {group}", session, assignment.epoch, [fence])
-        self.number, self._group = number, session
+        self.number, self._group, self._waiters = number, session, session._waiters
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
         self._table, self._has_begun, self._has_ended = table, False, False
