@@ -1,6 +1,6 @@
 extension ServerSettings {
     /// The version of this program.
-    public static let version = "0.3.0"
+    public static let version = "0.4.0"
 
     /// The text of `holdfast serve --help`.
     public static let usage = usage(of: .holdfast)
