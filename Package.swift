@@ -344,6 +344,7 @@ let support = inFolder(
     [
         module("SizeTestKit"),
         module("TimeTestKit"),
+        module("ManualTestKit"),
         module("TLSTestKit", ["TLS", "LinuxSystem"]),
         module("MVCCTestKit", ["MVCC"]),
         // Fuzz targets for all parsers. See Tests/Support/Fuzzing/Fuzzing.docc.
@@ -407,7 +408,7 @@ let protocolsTests = inFolder(
 let apiTests = inFolder(
     "Tests/API",
     [
-        tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI"], exclude: ["Golden"]),
+        tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI", "ManualTestKit"], exclude: ["Golden"]),
         tests("JSONAPITests", ["JSONAPI", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
     ])
 
@@ -477,6 +478,14 @@ let commandsTests = inFolder(
                 "TLSTestKit",
                 "TimeTestKit", "ServerConfiguration", "Bytes", "Coordination", "EtcdFiles", "MVCC", "ServerCommands",
                 "HoldfastAPI", "ChildPrograms", "Mirroring",
+            ]),
+        tests(
+            "ManualTests",
+            [
+                "Arguments", "ChaosCore", "ClientCommands", "Coordination", "Credentials", "EtcdAPI", "GRPC",
+                "Holdfast",
+                "HoldfastAPI", "HoldfastTestServer", "HTTP2", "JSONAPI", "LocalCluster", "ManualTestKit", "MVCC",
+                "Protobuf", "Server", "ServerCommands", "ServerConfiguration", "Services", "Simulation",
             ]),
         tests("LocalClusterTests", ["LocalCluster", "EtcdAPI", "GRPC", "LinuxSystem", "Protobuf", "TimeTestKit"]),
     ])

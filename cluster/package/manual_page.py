@@ -41,8 +41,8 @@ def listed_commands(text):
 
 def command_sections(program, words):
     text = run(program, "help", *words)
-    # The overview has these flags once.
-    own = re.sub(r"\nFlags of all commands:\n(?: .*\n?)+", "", text)
+    # The page has these flags once, among the topics.
+    own = re.sub(r"\nFlags of all commands.*\n", "", text)
     lines = [f'.SS "{escape(" ".join(["holdfast", *words]))}"', *body(own)]
     if f"`holdfast help {' '.join(words)} COMMAND`" in text:
         for command in listed_commands(text):
@@ -56,7 +56,10 @@ def holdfast(program, release):
     if "serve" not in commands:
         raise PackageError("cannot find the commands in `holdfast help`; adapt cluster/package/manual_page.py")
     summary, rest = overview.split("\n", 1)
-    lines = head("holdfast", summary.removeprefix("Holdfast: ").rstrip("."), release) + body(rest) + [".SH COMMANDS"]
+    lines = head("holdfast", summary.removeprefix("Holdfast: ").rstrip("."), release) + body(rest)
+    for topic in re.findall(r"^  holdfast help ([a-z]+) ", overview, re.MULTILINE):
+        lines += [f".SH {topic.upper()}", *body(run(program, "help", topic))]
+    lines.append(".SH COMMANDS")
     for command in commands:
         lines += command_sections(program, [command])
     return "\n".join(lines) + "\n"

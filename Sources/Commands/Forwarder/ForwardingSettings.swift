@@ -89,12 +89,13 @@ struct ForwardingSettings: Equatable {
     static let usage = """
         Usage: etcd gateway start [flags], or holdfast gateway start [flags]
 
-        Forwards TCP connections to the members of a cluster, so that clients need one address. TLS passes through.
+        Forwards TCP connections to the members of a cluster, so that clients need one address.
+        TLS passes through.
 
           --listen-addr HOST:PORT    where to accept clients (default: 127.0.0.1:23790)
           --endpoints HOST:PORT,…    client addresses of the members (default: 127.0.0.1:2379)
-          --discovery-srv DOMAIN     find the members by the SRV records _etcd-client-ssl._tcp.DOMAIN instead
-          --discovery-srv-name NAME  ask for _etcd-client-ssl-NAME instead
+          --discovery-srv DOMAIN     find the members by the SRV records _etcd-client-ssl._tcp.DOMAIN
+          --discovery-srv-name NAME  with --discovery-srv: use the records _etcd-client-ssl-NAME
           --insecure-discovery       also use the records _etcd-client._tcp.DOMAIN, of members without TLS
           --retry-delay TIME         how long a member that cannot be reached is avoided (default: 1m)
 

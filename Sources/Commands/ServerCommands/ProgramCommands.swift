@@ -23,6 +23,11 @@ package struct ProgramCommands: Sendable {
             CommandEntry(
                 program: "serve", [], "run one member, with etcd's flags",
                 help: { ServerSettings.usage(of: .holdfast) },
+                topics: [
+                    HelpTopic("settings", "all flags and variables of `holdfast serve`") {
+                        ServerSettings.reference(of: .holdfast)
+                    }
+                ],
                 run: { ServeProgram.run(arguments: $0, environment: $1) }),
             CommandEntry(
                 program: "gateway", ["start|help"], "forward client connections to the members, as `etcd gateway`",

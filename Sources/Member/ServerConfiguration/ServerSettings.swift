@@ -160,7 +160,7 @@ extension ServerSettings {
     public enum Parsed: Hashable, Sendable {
         /// Start a member with these settings, and log the notes.
         case run(ServerSettings, notes: [SettingsNote])
-        /// Print ``ServerSettings/usage`` and exit with 0.
+        /// Print ``ServerSettings/usage(of:)`` and exit with 0.
         case usage
         /// Print the version and exit with 0.
         case version

@@ -28,8 +28,8 @@ enum SimulateProgram {
             throw CommandError(error.description, exitCode: CommandError.usageCode)
         }
         switch command {
-        case .help:
-            Terminal.write(SimulateCommand.helpText, to: .output)
+        case .help(let page):
+            Terminal.write(page.text, to: .output)
             return 0
         case .run(let request): return try RunCommand.run(request)
         case .campaign(let options): return try CampaignCommand.run(options)

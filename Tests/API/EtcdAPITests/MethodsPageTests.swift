@@ -1,6 +1,6 @@
 import EtcdAPI
-import Foundation
 import HoldfastAPI
+import ManualTestKit
 import Testing
 
 /// The table of `Methods.md` is generated from the rows.
@@ -9,10 +9,9 @@ import Testing
 
     @Test func `the page lists every method as its row says`() throws {
         let page = try GeneratedFile("Sources/Member/Services/Services.docc/Methods.md")
-        let head = try #require(page.text.components(separatedBy: Self.beginning).first)
         let table =
             "| Method | JSON | Who | Kind | Also served |\n|---|---|---|---|---|\n" + AnyMethod.all.map(row).joined()
-        try page.expect(head + Self.beginning + table)
+        try page.expect(table, after: Self.beginning)
     }
 
     private func row(_ method: AnyMethod) -> String {

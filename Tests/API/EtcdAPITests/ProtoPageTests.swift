@@ -1,6 +1,7 @@
 import EtcdAPI
 import Foundation
 import HoldfastAPI
+import ManualTestKit
 import Testing
 
 /// `holdfast.proto`, for clients in other languages, is generated from the methods and their messages. Only its comments are written by hand.

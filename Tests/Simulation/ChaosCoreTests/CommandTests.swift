@@ -13,16 +13,17 @@ import ChaosCore
     }
 
     @Test(
-        "every form of help, and the list, name all choices; an empty command line runs the smoke test"
+        "help selects its page, and the list names all choices; an empty command line runs the smoke test"
     )
     func help() throws {
         #expect(try ChaosCommand([]) == .smoke)
         #expect(try ChaosCommand(["list"]) == .list)
-        for arguments in [["help"], ["--help"], ["-h"], ["run", "register", "--help"]] {
-            #expect(try ChaosCommand(arguments) == .help)
+        for arguments in [["help"], ["--help"], ["-h"], ["all", "--help"]] {
+            #expect(try ChaosCommand(arguments) == .help(.overview))
         }
+        #expect(try ChaosCommand(["run", "register", "--help"]) == .help(.run))
+        #expect(try ChaosCommand(["help", "run", "program"]) == .help(.program))
         for name in Workload.allCases.map(\.rawValue) + Nemesis.allCases.map(\.rawValue) {
-            #expect(ChaosCommand.helpText.contains("  \(name) "))
             #expect(ChaosCommand.listText.contains("  \(name) "))
         }
     }

@@ -10,7 +10,7 @@ public enum ChaosCommand: Hashable, Sendable {
 
     /// List workloads and nemeses, then run three short tests.
     case smoke
-    case help
+    case help(HelpPage)
     /// List workloads and nemeses.
     case list
     case run(RunOptions)
@@ -39,12 +39,14 @@ public enum ChaosCommand: Hashable, Sendable {
         switch arguments.first {
         case nil: self = .smoke
         case "list": self = .list
-        case "help", "--help", "-h": self = .help
-        case "run": self = rest.prefix { $0 != "--" }.contains("--help") ? .help : .run(try RunOptions(rest))
-        case "all": self = rest.contains("--help") ? .help : .all(try MatrixOptions(rest))
-        case "soak": self = rest.contains("--help") ? .help : .soak(try MatrixOptions(soak: rest))
-        case "corrupt": self = rest.contains("--help") ? .help : .corrupt(try CorruptionOptions(rest))
-        case "history": self = rest.contains("--help") ? .help : .history(try HistoryOptions(rest))
+        case "help", "--help", "-h": self = .help(HelpPage(about: rest))
+        case "run":
+            let isHelp = rest.prefix { $0 != "--" }.contains("--help")
+            self = isHelp ? .help(HelpPage(about: arguments)) : .run(try RunOptions(rest))
+        case "all": self = rest.contains("--help") ? .help(.overview) : .all(try MatrixOptions(rest))
+        case "soak": self = rest.contains("--help") ? .help(.overview) : .soak(try MatrixOptions(soak: rest))
+        case "corrupt": self = rest.contains("--help") ? .help(.overview) : .corrupt(try CorruptionOptions(rest))
+        case "history": self = rest.contains("--help") ? .help(.overview) : .history(try HistoryOptions(rest))
         case Self.singleRunCommand: self = .singleRun(rest)
         case "replay":
             guard rest.count == 1, let directory = rest.first, !directory.isEmpty, !directory.hasPrefix("-") else {

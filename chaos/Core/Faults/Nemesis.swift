@@ -96,7 +96,7 @@ public enum Nemesis: String, Hashable, Sendable, CaseIterable {
         case .flap: "cuts links between members and restores them, several times a second"
         case .clients: "drops or delays requests and responses between clients and members"
         case .damage:
-            "kills one member at a time and damages its log; it must repair the log or refuse to start (used alone)"
+            "kills one member at a time and damages its log; it must repair the log, or not start (used alone)"
         case .transfer: "transfers leadership to another member"
         case .rolling: "stops and restarts all members, one after the other (SIGTERM)"
         case .members: "removes a member and adds it again with an empty directory, as a voter or first as a learner"

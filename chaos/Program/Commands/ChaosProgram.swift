@@ -28,8 +28,8 @@ enum ChaosProgram {
                 to: .output)
             return try SoakCommand.run(
                 SmokePlan.runs(seed: SystemRandom.seed() >> 32), in: nil, environment: ProgramEnvironment.read())
-        case .help:
-            Terminal.write("\(ChaosCommand.helpText)\n", to: .output)
+        case .help(let page):
+            Terminal.write("\(page.text)\n", to: .output)
             return 0
         case .list:
             Terminal.write("\(ChaosCommand.listText)\n", to: .output)

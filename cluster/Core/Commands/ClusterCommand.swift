@@ -29,9 +29,9 @@ extension ClusterCommand {
     public static let helpText = """
         cluster runs a Holdfast cluster on this machine, for development and tests. Its data is durable.
 
-          cluster [up] [FLAG…]       start the members, and run them until Ctrl-C; the next start continues with their data
-          cluster status             print whether the cluster works, its leader, and the state of each member
-          cluster demo               run workers with locks, an election, partitions and a queue until Ctrl-C
+          cluster [up] [FLAG…]       run the members until Ctrl-C; the next start continues with their data
+          cluster status             print whether the cluster works, its leader, and each member's state
+          cluster demo               run workers with locks, an election, partitions and a queue
           cluster stop               stop the cluster, as Ctrl-C does
           cluster help               print this text
         Processes:
@@ -41,14 +41,15 @@ extension ClusterCommand {
           cluster start MEMBER       start a member that is down
         The network between members; clients still reach every member:
           cluster isolate MEMBER     cut a member off from all others
-          cluster partition GROUP…   split the members into groups, such as m1 m2,m3; those not named form one more
+          cluster partition GROUP…   split the members into groups, such as m1 m2,m3; the rest form one more
           cluster slow MEMBER TIME   delay the messages from and to a member, such as by 200ms
           cluster heal               end all network faults
         Membership:
-          cluster add                start a new member as a learner, and make it a voter when it has caught up
+          cluster add                start a new member as a learner; it votes when it has caught up
           cluster remove MEMBER      remove a member from the cluster, and delete its data
 
-        MEMBER is m1, m2, … or leader. While `cluster up` runs, use the other commands in another terminal. With the default ports, `holdfast put greeting hello` works there without flags.
+        MEMBER is m1, m2, … or leader. While `cluster up` runs, use the other commands in another terminal.
+        With the default ports, `holdfast put greeting hello` works there without flags.
         With authentication, the commands log in as HOLDFAST_USER, with HOLDFAST_PASSWORD.
 
         Flags of all commands:
@@ -56,15 +57,17 @@ extension ClusterCommand {
         Flags of up:
           --members N               number of members, 1 to \(ClusterLayout.membersMax) (default: \(ClusterLayout.defaultMemberCount))
           --client-port P           client ports: m1 listens on P + 1, m2 on P + 2, and so on
-          --peer-port P             peer ports, in the same way (default with --client-port: \(ClusterLayout.peerPortDistance) above them)
+          --peer-port P             peer ports, likewise (default with --client-port: \(ClusterLayout.peerPortDistance) above them)
           --heartbeat-interval MS   time between heartbeats of the leader (default: \(MemberTiming.defaultHeartbeat))
-          --election-timeout MS     time without a heartbeat before an election, at least 5 heartbeats (default: \(MemberTiming.defaultElection))
+          --election-timeout MS     time without a heartbeat before a Raft election, at least 5 heartbeats
+                                    (default: \(MemberTiming.defaultElection))
           --fresh                   first delete the cluster in DIR with all its data
 
         MS is a number of milliseconds, or a time with a unit, such as 2s.
 
-        Without port flags, a new cluster of up to three members uses the client ports 2379, 22379 and 32379, and the peer
-        ports 2380, 22380 and 32380; a larger one uses --client-port \(ClusterLayout.defaultClientPortBase). An existing cluster keeps its ports.
+        Without port flags, a new cluster of up to three members uses the client ports 2379, 22379 and
+        32379, and the peer ports 2380, 22380 and 32380. A larger one uses --client-port \(ClusterLayout.defaultClientPortBase).
+        An existing cluster keeps its ports.
 
         Exit codes: 0 success; 1 error; 2 invalid command line.
 

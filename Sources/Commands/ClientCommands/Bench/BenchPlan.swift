@@ -13,7 +13,8 @@ struct BenchPlan: Hashable, Sendable {
     private static let time = Flag("time", .duration, "duration of the measurement (default: 10s)")
     private static let rate = Flag(
         "rate", .number(in: 1...10_000_000),
-        "operations per second (default: as many as possible); latencies then include the wait of delayed operations")
+        "operations per second (default: as many as possible); the latency of an operation then counts from its scheduled start"
+    )
     private static let keys = Flag("keys", .number(in: 1...10_000_000), "number of different keys (default: 1000)")
     private static let keySize = Flag("key-size", .number("BYTES", in: 1...65_536), "length of keys (default: 64)")
     private static let valueSize = Flag(

@@ -8,9 +8,9 @@ struct SupervisedProgram: Sendable {
         "grace", .timeLimit, "time between SIGTERM and SIGKILL when the program has to stop (default: 10s)")
     static let daemonsFlag = Flag(
         "keep-daemons",
-        "if the program exits with 0 and nothing has stopped it, do not stop the processes that it leaves")
+        "let the processes that the program has started run on, if it exits with 0 by itself")
     static let timeToLiveFlag = Flag(
-        "ttl", .durationOrSeconds, "time until another process continues after this one has failed (default: 10s)")
+        "ttl", .durationOrSeconds, "time until another process continues after this one fails (default: 10s)")
     static let finishFlag = Flag(
         "finish", .timeLimit,
         "when this command is stopped, let the program finish for this time before it gets SIGTERM (default: 15s)")
@@ -18,23 +18,29 @@ struct SupervisedProgram: Sendable {
     private static let finishingTime = Duration.seconds(15)
     static let lockDelayFlag = Flag(
         "lock-delay", .timeLimit,
-        "if this process fails while it holds, the next one waits for this time more, up to 10m (default: 0s)")
+        "extra wait of the next process after this one fails, up to 10m (default: 0s)")
     static let maxHoldFlag = Flag(
         "max-hold", .duration,
-        "stop the program, release, and exit with 1 after holding for this time (default: no limit)")
+        "stop the program after this time, and exit with 1 (default: no limit)")
     static let outputFlag = Flag(
-        "output", .text("KEY"), "if the program exits with 0, store its standard output under KEY with the release")
+        "output", .text("KEY"), "if the program exits with 0, store its output in KEY as the lock is released")
 
     private static let health = Flag(
         "health", .text("COMMAND"), "a shell command that exits with 0 while the program is healthy")
     private static let healthInterval = Flag(
-        "health-interval", .duration, "time between two health checks, and the limit of one (default: 5s)")
+        "health-interval", .duration, "time between two health checks, and the timeout of each (default: 5s)")
     private static let healthFailures = Flag(
         "health-failures", .number(in: 1...1_000), "failed checks in a row that make the program unhealthy (default: 3)"
     )
     private static let healthStart = Flag(
-        "health-start", .timeLimit, "further time for the first check to pass (default: 0s)")
+        "health-start", .timeLimit, "extra time for a new program to pass its first check (default: 0s)")
     static let healthFlags: [any FlagDescription] = [health, healthInterval, healthFailures, healthStart]
+    static let stopFlags: [any FlagDescription] = [graceFlag, daemonsFlag]
+
+    /// Whether `holdfast help programs` explains the flag, so that the help of a command only names it.
+    static func isExplainedInTopic(_ flag: any FlagDescription) -> Bool {
+        (stopFlags + healthFlags).contains { $0.name == flag.name }
+    }
 
     private(set) var settings: ProgramRunner.Settings
 

@@ -10,7 +10,8 @@ internal import JSON
 struct AlarmCommand: ResponseCommand {
     private static let isForced = Flag(
         "force",
-        "also clear the CORRUPT alarm of an operator or a move; only if no other cluster has taken over the data")
+        "also clear a CORRUPT alarm that an operator or `migrate` has raised; only if no other cluster has taken over the data"
+    )
 
     static let group = CommandEntry(
         group: "alarm", "list and clear alarms (NOSPACE, CORRUPT)",

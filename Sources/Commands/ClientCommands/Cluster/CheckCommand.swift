@@ -8,13 +8,16 @@ internal import JSON
 struct CheckCommand: CheckingCommand {
     private static let mirror = Flag(
         "mirror", .endpoints,
-        "client addresses of a mirror of this cluster: also name its members that still have erased data")
+        "client addresses of a mirror of this cluster: also list the members of the mirror that still store erased data"
+    )
 
     static let entry = CommandEntry(
         "check", ["[perf|datascale]"], "find problems of a cluster, or test its performance",
         details: """
-            Prints a line for each problem, and for stuck work the commands that free it. The members at --endpoints ask all others for their state, so one address is enough. The exit code is 0 without problems, 1 with warnings, and 2
-            with critical problems: the cluster rejects requests. `check perf` writes for a minute, as `etcdctl check perf` does, and fails if the cluster is too slow. `check datascale` writes
+            Prints a line for each problem, and for stuck work the commands that free it. The members at --endpoints ask all others for their state, so one address is enough.
+            The exit code is 0 without problems, 1 with warnings, and 2 with critical problems: the cluster rejects requests.
+
+            `check perf` writes for a minute, as `etcdctl check perf` does, and fails if the cluster is too slow. `check datascale` writes
             keys of 1 KiB and prints how much memory the first endpoint needs for them. Both delete their keys at the end, also after Ctrl-C.
             """,
         flags: [mirror] + CheckLoad.flags + [CheckPerformanceCommand.duration],

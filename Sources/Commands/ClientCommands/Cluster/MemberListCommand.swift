@@ -7,7 +7,7 @@ struct MemberListCommand: ResponseCommand {
     static let entry = CommandEntry(
         "list", [], "list the members of the cluster",
         details: """
-            Each line has ID, status, name, peer URLs, client URLs and is learner. Works without a leader, except that a login with a password needs one; the list may then be outdated.
+            Each line has ID, status, name, peer URLs, client URLs and is learner. Without a leader the list may be outdated, and a login with a password fails.
             """,
         examples: [.init("member list -w table", "as a table with titles")]
     ) { line throws(UsageError) in MemberListCommand() }

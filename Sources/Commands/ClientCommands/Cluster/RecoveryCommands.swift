@@ -8,7 +8,7 @@ package enum RecoveryCommands {
         group: "recovery", "end the wait for former holders after a restore or a takeover",
         [
             CommandEntry(
-                "finish", [], "grant locks, leaderships, partitions and items from now on",
+                "finish", [], "stop waiting: grant locks, partitions and queue items, and hold elections again",
                 details: """
                     After a restore, a takeover or --force-new-cluster, clients of the old cluster may work until their TTL ends. The cluster waits for that, and
                     `holdfast check` shows for how long. Use this command only if all those clients are stopped: otherwise two holders may run at the same time.

@@ -11,14 +11,15 @@ struct UpgradeCommand: ClientCommand {
         [
             CommandEntry(
                 "status", [], "show the feature level of the cluster and of each member",
-                details: "A member supports the features up to its level. The cluster uses only those up to its own.",
+                details:
+                    "A member's level says which features its release supports. The cluster uses only the features up to the cluster's level.",
                 examples: [.init("upgrade status", "which members are left to upgrade")]
             ) { line throws(UsageError) in UpgradeCommand(finishes: false) },
             CommandEntry(
                 "finish", [], "enable the features of the new release; this cannot be undone",
                 details: """
                     Until then the cluster stores nothing that the older release cannot read, and members can go back to it.
-                    Fails unless every member ran the newest of their releases when it last reached the leader.
+                    Fails if a member ran an older release than the others when it last reached the leader.
                     """,
                 examples: [.init("upgrade finish", "after the last member, once the new release has proved itself")]
             ) { line throws(UsageError) in UpgradeCommand(finishes: true) },

@@ -6,18 +6,19 @@ internal import JSON
 /// `elect`: runs a program while this process is the elected leader, or prints the leader.
 struct ElectCommand: SupervisingCommand {
     private static let isObserver = Flag(
-        "observe", "print the leader's value, now and when it changes; a brief one may be skipped")
+        "observe", "print the winner's value, now and when it changes; a winner that resigns at once may be left out")
     private static let isListener = Flag(
-        "listen", letter: "l", "like --observe, but print the leader's key and value, as etcdctl does")
+        "listen", letter: "l", "like --observe, but print the winner's key and value, as etcdctl does")
 
     static let entry = CommandEntry(
         "elect", ["ELECTION", "[VALUE]"], child: .perhaps,
-        "run a program while this process is the elected leader, or print the leader",
+        "run a program while this process is the winner of an election, or print the winner",
         details: """
-            One process leads at a time; the others wait in order, also through outages. Other clients can read the leader's VALUE, for example its address.
-            The program's environment has HOLDFAST_ELECTION_NAME, HOLDFAST_ELECTION_TOKEN, HOLDFAST_FENCE and HOLDFAST_ENDPOINTS. It is stopped
-            before another process can lead: see `holdfast help lock`. `etcdctl elect` takes part in the same elections.
-            A leader that fails --health or reaches --max-hold is stopped and resigns; the exit code is then 1. `holdfast lock --break ELECTION` removes one from outside.
+            Each process is a candidate. One of them is the winner, and runs its program. The others wait in order, also through outages.
+            Other clients can read the winner's VALUE, for example its address. `etcdctl elect` takes part in the same elections.
+
+            The program gets HOLDFAST_ELECTION_NAME, HOLDFAST_FENCE and HOLDFAST_ELECTION_TOKEN, the fencing token. It is stopped before another candidate can win.
+            If it fails --health or reaches --max-hold, the winner resigns and exits with 1. To remove a winner that hangs, run `holdfast lock --break ELECTION`.
             """,
         flags: [
             isObserver, isListener, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
@@ -28,7 +29,7 @@ struct ElectCommand: SupervisingCommand {
             .init(
                 "elect scheduler 10.0.0.7:8080 -- ./scheduler",
                 "start this on each machine: one runs the scheduler, the others wait"),
-            .init("elect --observe scheduler", "print the address of the leader, now and after each change"),
+            .init("elect --observe scheduler", "print the address of the winner, now and after each change"),
         ]
     ) { line throws(UsageError) in try ElectCommand(line) }
 

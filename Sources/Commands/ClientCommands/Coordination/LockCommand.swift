@@ -21,36 +21,27 @@ struct LockCommand: SupervisingCommand {
     private static let isCompatible = Flag(
         "etcd", "hold a key, as `etcdctl lock` does, and set ETCD_LOCK_KEY and ETCD_LOCK_REV")
     private static let others = Flag(
-        "and", .list("NAME,…"), "also hold these locks, up to 16 in all; can be repeated"
+        "and", .list("NAME,…"), "also hold these locks, up to 16 in all; all are requested in one step"
     ).repeatable
     private static let breaks = Flag(
-        "break", "make the holders or the leader stop, instead of taking the lock; the next begins when they have")
+        "break", "only stop the holders, or an election's winner, so that the next can begin")
     private static let minimum = Flag(
         "min-hold", .timeLimit,
-        "the lock stays taken for at least this time, also after the command has ended; up to 744h")
+        "keep the lock this long, even if the command ends earlier; up to 744h")
     private static let clears = Flag(
-        "clear", "end the minimum times and lock delays of the lock or election, instead of taking it")
-    private static let showsHolders = Flag("who", "show who holds the lock and who waits, instead of taking it")
-    private static let showsAll = Flag("list", "list all locks and elections, or those that begin with NAME")
+        "clear", "only end the --min-hold and --lock-delay times of the lock or election")
+    private static let showsHolders = Flag("who", "only show who holds the lock and who waits")
+    private static let showsAll = Flag("list", "only list all locks and elections, or those that begin with NAME")
 
     static let entry = CommandEntry(
         "lock", ["[NAME]"], child: .words, "hold a lock while a program runs",
         details: """
-            Waiting processes get the lock in the order in which they came, and keep their places through outages. The program's environment has
-              HOLDFAST_LOCK_NAME    NAME
-              HOLDFAST_LOCK_TOKEN   the fencing token: a number that rises with each holder. Pass it to the
-                                    resource that the lock protects, so that it can reject lower ones.
-              HOLDFAST_FENCE        makes the cluster reject writes of `holdfast put` and other
-                                    commands once the lock is lost; other clients send its value in the
-                                    metadata holdfast-fence
-              HOLDFAST_ENDPOINTS    the endpoints of the cluster
-            Without a program, prints the token and holds the lock until Ctrl-C. Every word after the name of the program belongs to it.
-            The exit code is the program's, or 75 if other processes held the lock until the end of --wait. If the cluster did not respond by then, it is 1. If the cluster does not respond for three quarters of --ttl, the program receives SIGTERM.
-            It is killed before another process can get the lock, and the exit code is then 1.
-            The lock is released when the program and all that it has started have ended. Processes that outlive the program get SIGTERM after a second, also daemons, unless --keep-daemons is set.
-            The program gets the signals that this command gets. If it fails --health or reaches --max-hold, it is stopped, the lock is released, and the exit code is 1.
-            With --and, one request enters all queues, so it cannot deadlock with others like it. A nested command that is in a deadlock says so.
-            `etcdctl lock NAME` takes the same lock. Below feature level 7 it takes a different one, which --etcd uses.
+            Processes get the lock in the order in which they asked, and keep their places through outages.
+            The program gets HOLDFAST_LOCK_NAME, HOLDFAST_FENCE and HOLDFAST_LOCK_TOKEN, the fencing token: a number that rises with each holder.
+            Without a program, the command prints the token and holds the lock until Ctrl-C. Every word after the name of the program belongs to the program.
+
+            The exit code is the program's. It is 75 if others held the lock until the end of --wait, and 1 if the cluster did not respond or the program had to be stopped.
+            `etcdctl lock NAME` takes the same lock; below feature level 7 that needs --etcd.
             """,
         flags: [
             isShared, permits, others, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
@@ -59,16 +50,11 @@ struct LockCommand: SupervisingCommand {
         ] + SupervisedProgram.healthFlags + [isCompatible, showsHolders, showsAll, clears, breaks],
         examples: [
             .init("lock jobs/nightly -- ./backup.sh", "run on one machine at a time"),
-            .init("lock jobs/nightly --wait 0s -- ./backup.sh", "skip the run if another process holds the lock"),
             .init(
                 "lock jobs/hourly --wait 0s --min-hold 30m -- ./report.sh",
                 "in cron on several machines: one of them runs it"),
-            .init("lock downloads --permits 3 -- ./fetch.sh", "up to three at a time"),
             .init("lock accounts/ann --and accounts/bob -- ./transfer.sh", "hold two locks"),
-            .init("lock jobs/report --output reports/last -- ./report.sh", "store the result with the release"),
             .init("lock --break jobs/nightly", "free a lock whose holder hangs"),
-            .init("lock --who jobs/nightly", "show the holder and the queue"),
-            .init("lock --list", "show every lock that is held"),
         ]
     ) { line throws(UsageError) in
         try line.reject([showsAll, showsHolders, clears, breaks, others])

@@ -15,11 +15,13 @@ enum ServiceCommands {
                 "register", ["NAME", "ADDRESS"], child: .perhaps,
                 "keep the key services/NAME/ADDRESS while a program runs",
                 details: """
-                    The key is deleted before the program gets a stop signal, when the program ends, and after --ttl if this process fails. The exit code is the program's. Without a program, the key stays
-                    until Ctrl-C. If the cluster does not respond for three quarters of --ttl, the program gets SIGTERM, and is killed before the key can expire; the
-                    exit code is then 1. It is also killed when the key is deleted. Use --keep-running for a server that does not depend on its key.
-                    With --health the address is listed only while the check passes. While another process has registered the address, this one waits for the key.
                     Clients find the addresses with `holdfast service list`, or follow them with `holdfast watch services/NAME/ --prefix`.
+                    With --health the address is listed only while the check passes. If another process has registered the address, this one waits for the key.
+
+                    The key is deleted before the program gets a stop signal, when the program ends, and after --ttl if this process fails. Without a program, the key stays until Ctrl-C.
+
+                    The exit code is the program's. If the key is deleted, or may expire in an outage, the program is stopped, and the exit code is 1.
+                    Use --keep-running for a server that does not depend on its key.
                     """,
                 flags: [
                     metadata, keepsRunning, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,

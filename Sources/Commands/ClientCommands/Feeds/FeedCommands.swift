@@ -59,12 +59,15 @@ private struct FeedFollowCommand: SupervisingCommand {
         "follow", ["NAME"] + KeySelection.words, child: .perhaps, "run a program for each batch of changes",
         details: """
             The program gets the changes on standard input, one JSON object in each line, with "type" (PUT or DELETE) and "kv" as `holdfast watch -w json` has them.
-            When it exits with 0 the position moves; any other code ends this command, with that code. After a failure, or a stop signal for the program, the last batch comes again. Its environment has
+            When it exits with 0, the feed's position moves. Any other code ends this command, with that code. If the program fails or gets a stop signal, the next run gets the same batch.
+
+            The program's environment has
               HOLDFAST_FEED_STEP   changes; or, if the feed is new or too far behind, first reset
-                                   (drop what is derived), then snapshot for each page of keys
-              HOLDFAST_REVISION    the revision of the batch or the snapshot
+                                   (delete your copy of the keys), then snapshot for each page of keys
+              HOLDFAST_REVISION    the revision of the batch or of the pages
               HOLDFAST_FENCE       makes the cluster reject writes of `holdfast` commands once
                                    another process follows the feed
+
             Of several processes with the same NAME one runs the program, and the others wait to take over. The command waits through outages.
             """,
         flags: [

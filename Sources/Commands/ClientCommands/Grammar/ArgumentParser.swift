@@ -9,6 +9,7 @@ struct ArgumentParser: Sendable {
         case program(CommandEntry.Program, [String])
         /// Print help about a command, or about the program if the path is empty.
         case help([CommandEntry])
+        case topic(HelpTopic)
     }
 
     typealias Make = @Sendable (ParsedArguments) throws(UsageError) -> any ClientCommand
@@ -57,6 +58,8 @@ struct ArgumentParser: Sendable {
                 break
             } else if isLeaf {
                 line.words.append(argument)
+            } else if isHelp, path.isEmpty, let topic = topic(named: argument) {
+                return .topic(topic)
             } else {
                 path.append(try command(argument, after: path))
                 line.given.command = path.map(\.name).joined(separator: " ")
@@ -83,6 +86,8 @@ struct ArgumentParser: Sendable {
             throw line.problem("missing subcommand; use \(commands.map(\.name).joined(separator: ", "))")
         }
     }
+
+    private func topic(named name: String) -> HelpTopic? { HelpTopic.all(with: commands).first { $0.name == name } }
 
     private func addOptions(to line: inout ParsedArguments, of entry: CommandEntry) throws(UsageError) {
         let variables = environment.filter { !entry.ignoredVariables.contains($0.key) }

@@ -28,7 +28,7 @@ struct ClientOptions: Hashable, Sendable {
         "endpoints", .endpoints, "client addresses of all members, for failover (default: 127.0.0.1:2379)"
     ).known().repeatable
     static let timeout = Flag(
-        "timeout", .duration, "time limit for a request, including retries, such as 500ms, 10s or 1m30s (default: 5s)"
+        "timeout", .duration, "time limit for a request, including retries (default: 5s)"
     ).known(toEtcdctlAs: "command-timeout")
     static let authorities = Flag(
         "cacert", .text("FILE"), "PEM file with the CA certificates that verify the members (default: the system's CAs)"
@@ -54,9 +54,9 @@ struct ClientOptions: Hashable, Sendable {
         .known()
     static let hex = Flag(
         "hex",
-        "read and print keys and values as hexadecimal digits, such as 6162; for etcdctl's --hex, use --print-hex here")
+        "read and print keys and values in hexadecimal, such as 6162")
     static let printsHex: Flag<Bool> = {
-        var flag = Flag("print-hex", "print keys and values as \\x61\\x62, and read them as text")
+        var flag = Flag("print-hex", "print keys and values as \\x61\\x62, like etcdctl's --hex")
         flag.etcdctlName = "hex"
         flag.hasVariable = false
         return flag

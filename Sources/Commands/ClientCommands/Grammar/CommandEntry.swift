@@ -43,6 +43,8 @@ package struct CommandEntry: Sendable {
     let content: Content
     /// For a command that the program adds to the table: help lists it beside `history`.
     var isAboutUndo = false
+    /// Further pages of the help that belong to this command.
+    var topics: [HelpTopic] = []
     /// Variables of the common flags that this command does not read.
     var ignoredVariables: Set<String> = []
     /// Changes the common flags before they are parsed, for a command in which they have other defaults or forms.
@@ -94,11 +96,12 @@ package struct CommandEntry: Sendable {
     /// - Parameter words: its arguments, for completion.
     package init(
         program name: String, _ words: [String], _ summary: String, help: @escaping @Sendable () -> String,
-        run: @escaping Program
+        topics: [HelpTopic] = [], run: @escaping Program
     ) {
         (self.name, self.words, self.summary) = (name, words, summary)
         (child, details, flags, examples) = (.never, "", [], [])
         content = .program(help: help, run: run)
+        self.topics = topics
     }
 
     var commands: [CommandEntry] {

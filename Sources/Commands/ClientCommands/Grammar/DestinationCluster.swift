@@ -7,10 +7,12 @@ protocol TwoClusterCommand: ClientCommand {}
 struct DestinationCluster: Sendable {
     private static let authorities = Flag(
         "dest-cacert", .text("FILE"), "PEM file with the CA certificates that verify the destination")
-    private static let certificate = Flag("dest-cert", .text("FILE"), "PEM file with the client's certificate for it")
+    private static let certificate = Flag(
+        "dest-cert", .text("FILE"), "PEM file with the client's certificate for the destination")
     private static let certificateKey = Flag("dest-key", .text("FILE"), "PEM file with the private key for --dest-cert")
-    private static let isPlain = Flag("dest-insecure-transport", "=false: use TLS for the destination")
-    private static let user = Flag("dest-user", .text("NAME[:PASSWORD]"), "user of the destination")
+    private static let isPlain = Flag(
+        "dest-insecure-transport", "connect to the destination without TLS (default: true); =false uses TLS")
+    private static let user = Flag("dest-user", .text("NAME[:PASSWORD]"), "user to log in as at the destination")
     private static let password = Flag(
         "dest-password", .text("PASSWORD"),
         "password for --dest-user; HOLDFAST_DEST_PASSWORD is safer, because process lists show flags")

@@ -12,7 +12,7 @@ struct MemberDiscovery: Hashable, Sendable {
     ).known(hasVariable: false)
     static let acceptsInsecure = Flag(
         "insecure-discovery",
-        "also use members without TLS (default: only without --user and flags for TLS); =false also verifies that certificates are for the domain"
+        "also use members without TLS (default: true, unless --user or a flag for TLS is given); with =false, certificates must be for the domain"
     ).known(hasVariable: false)
     /// The server uses the variable `HOLDFAST_DISCOVERY_SRV`, so for these flags only etcdctl's variables exist.
     static let flags: [any FlagDescription] = [domain, service, acceptsInsecure]

@@ -13,8 +13,9 @@ struct CompactCommand: ResponseCommand {
         "compaction", ["REVISION"], "delete old revisions of all keys, up to a given revision",
         details: """
             Reads and watches of older revisions fail from then on. Current values do not change, and you can still read the keys as they were at REVISION.
-            With --physical, REVISION may be compacted already. If it has deleted keys, the next revision is the oldest that stays, because REVISION has their names.
-            New backups then have nothing of the erased data. To remove it from the members' files, run `holdfast defrag --cluster` afterwards.
+
+            --physical erases deleted data, so that new backups have none of it. It also works for a REVISION that is compacted already. If REVISION itself has
+            deleted keys, it contains their names, so it is erased too. To remove the data from the members' files, run `holdfast defrag --cluster` afterwards.
             """,
         flags: [isPhysical, erasesAudit],
         examples: [

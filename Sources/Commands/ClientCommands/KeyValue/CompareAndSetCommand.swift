@@ -20,7 +20,7 @@ struct CompareAndSetCommand: CheckingCommand {
             """,
         flags: [expected, missing, revision, PutCommand.lease, OutcomeCommand.flag],
         examples: [
-            .init("cas leader worker-7 --missing", "create the key if it does not exist"),
+            .init("cas owner worker-7 --missing", "create the key if it does not exist"),
             .init("cas config/region us --expect eu", "change config/region to us, but only if it is still eu"),
         ]
     ) { line throws(UsageError) in try CompareAndSetCommand(line) }

@@ -7,9 +7,13 @@ struct OutcomeCommand: CheckingCommand {
         "outcome", ["ID"], "show whether a write with --request-id was applied",
         details: """
             Prints "applied at revision N", "not applied" or "unknown"; the exit code is 0 only for the first. A write that was rejected, or changed nothing because
-            a comparison failed, is "not applied", with the reason. After "not applied in the last 12 hours" the ID can no longer be used; the cluster may have forgotten
-            an older write. To make sure that a write happens, send it again with the same --request-id instead. An ID belongs to the user who sent it.
-            This command also reads the forms that errors and the audit log print, u/NAME and c/CLIENT/SEQUENCE. For --request-id they would be new names.
+            a comparison failed, is "not applied", with the reason.
+
+            If the cluster has no record of the ID, the command prints "not applied in the last 12 hours", and later writes with that ID are rejected.
+            So to make sure that a write happens, do not use this command: retry the write with the same --request-id.
+
+            A request ID belongs to the user who sent it. ID may also have a form that errors and the audit log print, u/NAME or c/CLIENT/SEQUENCE. Do not pass
+            these forms to --request-id, which would take them for new IDs.
             """,
         examples: [.init("outcome order-17", "after `put --request-id order-17` was interrupted")]
     ) { line throws(UsageError) in
@@ -22,7 +26,7 @@ struct OutcomeCommand: CheckingCommand {
 
     static let flag = Flag(
         "request-id", .requestID,
-        "a name for this write: for 12 hours, repeating it changes nothing and prints the first result")
+        "request ID of this write: for 12 hours, a retry with it changes nothing and prints the first result")
 
     let id: RequestID
     /// The same argument as an ID that an error or the audit log has printed, such as `c/7/1`.

@@ -83,8 +83,8 @@ struct LeaseRevokeCommand: ResponseCommand {
     static let entry = CommandEntry(
         "revoke", ["LEASE"], "revoke a lease, and delete all keys attached to it",
         details: """
-            A lease that holds a lock, a leadership, a partition or an item is broken first: its tokens are stale at once, and it cannot be renewed.
-            It ends when its client has stopped its work, or when it runs out, so that the next holder does not begin beside the former one.
+            If the lease holds a lock, a partition or a queue item, or has won an election, its client may still be working. The lease's fencing tokens are then stale at once,
+            and it cannot be renewed. But it ends only when the client has stopped or the TTL is over, so that the next holder does not work at the same time.
             """,
         flags: [isImmediate],
         examples: [.init("lease revoke 32695410dcc0ca06", "with the ID that `lease grant` and `lease list` print")]

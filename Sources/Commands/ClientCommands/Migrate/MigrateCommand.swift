@@ -19,8 +19,9 @@ struct MigrateCommand: TwoClusterCommand {
     static let entry = CommandEntry(
         "migrate", [], "move a running etcd into a new Holdfast cluster",
         details: """
-            Copies a snapshot and follows every change at the same revision. Then it stops the writes of etcd with a CORRUPT alarm, compares all keys, and opens the new
-            cluster, which serves no clients until then. etcd stays closed; if a step fails, it is opened again. An interrupted migration continues when you run it again.
+            Copies the data of etcd, and follows its changes with the same revisions. Then it stops the writes of etcd with a CORRUPT alarm, compares all keys, and opens the new
+            cluster to clients. etcd keeps the alarm; if a step fails, the command clears it. An interrupted migration continues when you run the command again.
+
             The flags for TLS and users apply to etcd; those that begin with --dest- apply to the new cluster. With authentication, both users need the role root.
             """,
         flags: [from, to, followsOnly, aborts, leaseGrace, dropsRegistries] + DestinationCluster.flags,

@@ -23,9 +23,10 @@ struct MakeMirrorCommand: TwoClusterCommand {
         },
         "without a stored position, begin with the changes of this revision (default: all keys, then their changes)")
     private static let reset = Flag(
-        "reset", "copy nothing; make the next run copy all keys, beside those that the destination has")
+        "reset", "copy nothing; make the next run copy all keys again. It keeps the other keys of the destination")
     private static let name = Flag(
-        "name", .text("NAME"), "tells apart copies from several clusters that have the same prefixes (default: none)")
+        "name", .text("NAME"),
+        "name of this copy, needed if several clusters are copied with the same prefixes (default: none)")
     private static let operationsMax = Flag(
         "max-txn-ops", .number(in: 1...10_000), "maximum number of keys in a transaction (default: 128)")
     private static let newPrefix = Flag(
@@ -40,7 +41,7 @@ struct MakeMirrorCommand: TwoClusterCommand {
         details: """
             DESTINATION is the endpoint of the other cluster, or several, separated by commas. Keys that exist only in the destination are kept. Leases are not copied: a key that
             expires is deleted in both. The position is stored in the destination, so the same command continues after a restart. It waits through outages, and prints the
-            number of copied changes every 30 seconds. If the source is restored, or has compacted the next change, the command fails until it is reset.
+            number of copied changes every 30 seconds. If the source is restored, or has compacted the next change, the command fails until you run it with --reset.
             """,
         flags: [prefix, revision, reset, name, operationsMax, newPrefix, hasNoPrefix, allowsNoAuthentication]
             + DestinationCluster.flags,

@@ -15,13 +15,13 @@ struct MirrorCommand: TwoClusterCommand {
         "allow-no-auth",
         "go on although users, roles and quotas cannot be mirrored; the second site then has its own authentication, or none"
     )
-    private static let isForced = Flag("force", "take over although the first site responds, or without asking it")
+    private static let isForced = Flag("force", "take over without checking that the first site is down")
 
     static let group = CommandEntry(
         group: "mirror", "keep a second site up to date, and take over there",
         details: """
             The second site is a new cluster, which serves no clients until the takeover. The flags for TLS and users apply to the first site; those that begin with
-            --dest- apply to the second. A second site without authentication gets the users of the first at once, and --user then applies to it too. Quotas and audited ranges take effect at the takeover. To copy keys into a cluster that is in use, see `make-mirror`.
+            --dest- apply to the second. If the second site has no authentication, it gets the users of the first site when the mirror starts, and --user then applies to both sites. Quotas and audited ranges take effect at the takeover. To copy keys into a cluster that is in use, see `make-mirror`.
             """,
         [
             entry(
@@ -51,7 +51,7 @@ struct MirrorCommand: TwoClusterCommand {
                 "takeover", "open the second site to clients", [from, isForced],
                 """
                 As after a restore, revisions are raised, so that old fencing tokens are lower than new ones, the leases of clients end, and locks wait for former holders. It prints what may be lost.
-                It is refused while an address of the first site accepts connections. Make sure that the first site stays stopped: nothing else keeps its clients from writing there.
+                The takeover is rejected while an address of the first site accepts connections. Make sure that the first site stays stopped: nothing else keeps its clients from writing there.
                 """, .init("mirror takeover --from 10.0.0.1:2379 --to 10.1.0.1:2379", "after the first site has failed")
             ) { line throws(UsageError) in .takeOver(isForced: try line.has(isForced)) },
             entry(

@@ -4,9 +4,9 @@ internal import JSON
 /// The group of `partition` commands, for work that is divided among the members of a group.
 enum PartitionCommands {
     static let group = CommandEntry(
-        group: "partition", "divide work among the members of a group",
+        group: "partition", "divide work among the workers of a group",
         details: """
-            A group divides all keys into partitions, and each partition has at most one owner. The members of a group are your own worker processes, not the members of the cluster: they join with `holdfast partition join`, the client library or holdfast.v1.Partitions.
+            A group divides all keys into partitions, and gives each partition to at most one worker. Workers are your own processes: they join with `holdfast partition join`, the client library or holdfast.v1.Partitions.
             When workers join or leave, partitions move. If the group requires approval, the moves wait as a plan until you approve or reject it. Begin with `holdfast help partition configure`.
             """,
         [
@@ -21,8 +21,8 @@ enum PartitionCommands {
             PartitionShowCommand.entry, PartitionConfigureCommand.entry, PartitionJoinCommand.entry,
             PartitionEvictCommand.entry,
             CommandEntry(
-                "remove", ["GROUP"], "delete a group that has no members",
-                examples: [.init("partition remove orders", "after all its members have left")]
+                "remove", ["GROUP"], "delete a group that has no workers",
+                examples: [.init("partition remove orders", "after all its workers have left")]
             ) { line throws(UsageError) in
                 let group = line.words[0]
                 return ChangeCommand("group \(group) removed") { try await $0.partitions(of: group).remove() }
@@ -33,7 +33,7 @@ enum PartitionCommands {
 /// `partition members`: lists the members of a group.
 struct PartitionMembersCommand: ClientCommand {
     static let entry = CommandEntry(
-        "members", ["GROUP"], "list the members of a group",
+        "members", ["GROUP"], "list the workers of a group",
         examples: [.init("partition members orders -w table", "with partitions, weight, zone, metadata and lease")]
     ) { line throws(UsageError) in PartitionMembersCommand(group: line.words[0]) }
 

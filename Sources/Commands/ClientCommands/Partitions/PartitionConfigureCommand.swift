@@ -17,7 +17,7 @@ struct PartitionConfigureCommand: ClientCommand {
         "how partitions are assigned (default: sticky, which balances them with few moves)")
     private static let balance = Flag<Holdfast.PartitionSettings.Balance>(
         "balance", .choice { "\($0)" },
-        "divide the number of partitions evenly, or the load that members report (default: count)")
+        "divide the number of partitions evenly, or the load that workers report (default: count)")
     private static let splits = Flag("split", "with --balance load: split hot partitions, and merge cold neighbours")
     private static let round = Flag(
         "round", .time(.seconds, in: 1...3_600), "with --balance load: time between two plans, 1s to 1h (default: 30s)")
@@ -26,16 +26,16 @@ struct PartitionConfigureCommand: ClientCommand {
     private static let movesMax = Flag(
         "moves-max", .number(in: 0...16_384),
         "maximum number of partitions that move at the same time; 0 removes the limit")
-    private static let isPaused = Flag("pause", "stop moving partitions between live members; --pause=false resumes")
+    private static let isPaused = Flag("pause", "stop moving partitions between live workers; --pause=false resumes")
     private static let cordoned = Flag(
-        "cordon", .names("MEMBER,…"), "assign no new partitions to these members; they keep their current ones")
-    private static let draining = Flag("drain", .names("MEMBER,…"), "move all partitions away from these members")
-    private static let pins = Flag("pins", .pins, "assign these partitions to a member as long as it is in the group")
-    private static let uncordoned = Flag("uncordon", .names("MEMBER,…"), "end --cordon for these members")
-    private static let undrained = Flag("undrain", .names("MEMBER,…"), "end --drain for these members")
-    private static let unpinned = Flag("unpin", .names("MEMBER,…"), "remove the pins of these members")
+        "cordon", .names("WORKER,…"), "assign no new partitions to these workers; they keep their current ones")
+    private static let draining = Flag("drain", .names("WORKER,…"), "move all partitions away from these workers")
+    private static let pins = Flag("pins", .pins, "assign these partitions to a worker as long as it is in the group")
+    private static let uncordoned = Flag("uncordon", .names("WORKER,…"), "end --cordon for these workers")
+    private static let undrained = Flag("undrain", .names("WORKER,…"), "end --drain for these workers")
+    private static let unpinned = Flag("unpin", .names("WORKER,…"), "remove the pins of these workers")
     private static let standbys = Flag(
-        "standbys", .number(in: 0...4), "number of standby members for each partition, 0 to 4 (default: 0)")
+        "standbys", .number(in: 0...4), "number of standby workers for each partition, 0 to 4 (default: 0)")
     private static let note = Flag("note", .text("TEXT"), "comment that `partition show` prints")
 
     static let entry = CommandEntry(
@@ -48,15 +48,8 @@ struct PartitionConfigureCommand: ClientCommand {
         ],
         examples: [
             .init("partition configure orders --partitions 64", "create the group"),
-            .init("partition configure orders --balance load --split", "follow the load that the members report"),
+            .init("partition configure orders --balance load --split", "follow the load that the workers report"),
             .init("partition configure orders --drain worker-7 --note 'new disks'", "before you stop worker-7"),
-            .init("partition configure orders --undrain worker-7", "worker-7 gets partitions again"),
-            .init(
-                "partition configure orders --cordon worker-9",
-                "replace worker-7 by worker-9, step 1: worker-9 joins without partitions"),
-            .init(
-                "partition configure orders --uncordon worker-9 --drain worker-7",
-                "step 2: worker-9 gets its share of the partitions of worker-7, with the default assignor"),
             .init(
                 "partition configure orders --approval rebalancing",
                 "moves that only balance the group need an approval"),
@@ -137,7 +130,7 @@ struct PartitionConfigureCommand: ClientCommand {
 
 extension FlagValueType where Value == [Holdfast.PartitionSettings.Pin] {
     /// For example `0-15=worker-1,16=worker-2`.
-    fileprivate static let pins = Self(placeholder: "N-N=MEMBER,…", allowed: "a list such as 0-15=worker-1,16=worker-2")
+    fileprivate static let pins = Self(placeholder: "N-N=WORKER,…", allowed: "a list such as 0-15=worker-1,16=worker-2")
     { text in
         var pins: [Holdfast.PartitionSettings.Pin] = []
         for part in FlagValueType<[String]>.names("").read(text) ?? [] {

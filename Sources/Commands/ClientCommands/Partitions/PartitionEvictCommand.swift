@@ -7,10 +7,10 @@ internal import Protobuf
 /// `partition evict`: takes its partitions away from a member that does not release them.
 struct PartitionEvictCommand: ClientCommand {
     static let entry = CommandEntry(
-        "evict", ["GROUP", "MEMBER"], "remove a member that hangs, and move its partitions",
+        "evict", ["GROUP", "WORKER"], "remove a worker that hangs, and move its partitions",
         details: """
-            Breaks the member's lease: its epochs are stale at once. Its partitions move when it has stopped its work, or when the lease has run out.
-            It also loses all else that it holds with that lease, and may join again. To move partitions away from a healthy member, use `partition configure --drain`.
+            The worker's fencing tokens are stale at once, and its lease cannot be renewed. Its partitions move when it has stopped its work, or when the lease has expired.
+            It also loses everything else that it holds with that lease, and may join again. To move partitions away from a healthy worker, use `partition configure --drain`.
             """,
         examples: [.init("partition evict orders worker-3", "with a name that `partition members` prints")]
     ) { line throws(UsageError) in PartitionEvictCommand(group: line.words[0], member: line.words[1]) }

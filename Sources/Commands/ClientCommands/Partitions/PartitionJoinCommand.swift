@@ -3,34 +3,35 @@ internal import Holdfast
 
 /// `partition join`: runs a program for each partition that this member gets.
 struct PartitionJoinCommand: SupervisingCommand {
-    private static let zone = Flag("zone", .text("ZONE"), "availability zone of this member")
+    private static let zone = Flag("zone", .text("ZONE"), "availability zone of this worker")
     private static let weight = Flag(
-        "weight", .number(in: 1...1_000), "share of the partitions, compared with other members (default: 1)")
+        "weight", .number(in: 1...1_000), "share of the partitions, compared with other workers (default: 1)")
     private static let metadata = Flag(
-        "metadata", .text("TEXT"), "text for clients that route requests, such as this member's address")
+        "metadata", .text("TEXT"), "text for clients that route requests, such as this worker's address")
     private static let rejoin = Flag(
         "rejoin", .timeLimit,
-        "when this command is stopped, its partitions wait this long for a member with the same NAME (default: 10s, or --ttl if that is less)"
+        "when this command is stopped, its partitions wait this long for a worker with the same NAME (default: 10s, or --ttl if that is less)"
     )
 
     static let entry = CommandEntry(
         "join", ["GROUP", "NAME"], child: .perhaps, "join a group, and run a program for each partition",
         details: """
-            While another member has NAME, the command waits, and then gets that member's partitions. So a restart moves nothing else.
-            The program runs once for each partition that this member owns, with
+            The program runs once for each partition that this worker owns, with
               HOLDFAST_PARTITION         the number of the partition
               HOLDFAST_PARTITION_EPOCH   its fencing token: a number that rises with each owner
               HOLDFAST_FENCE             makes the cluster reject writes of `holdfast` commands
                                          once the partition has moved
               HOLDFAST_LOAD_FILE         a file to which it may write its load: a number, such as requests in a
                                          second, and for --split lines `LOAD KEY` with its hottest keys
-              HOLDFAST_PARTITION_BASE    its keys if it was split: those of this initial partition,
-              HOLDFAST_PARTITION_START   from this position (hexadecimal; empty for the first)
-              HOLDFAST_PARTITION_END     up to this one (empty for the last)
-            When a partition has to move, its program gets SIGTERM, and the next owner starts after it has ended. If the cluster does not respond for three quarters
-            of --ttl, all programs get SIGTERM, and are killed before others can get their partitions; the member joins again when the cluster is back.
+              HOLDFAST_PARTITION_BASE    after a split: the initial partition that this one is a part of
+              HOLDFAST_PARTITION_START   where that part begins (hexadecimal; empty for the first part)
+              HOLDFAST_PARTITION_END     where it ends (empty for the last part)
+
+            When a partition has to move, its program gets SIGTERM, and the next owner starts after the program has ended.
             A program that exits with 0 is not started again while the partition stays. After any other code it is started again, with pauses from 1 to 30 seconds.
             Each running program needs one of this command's open files (ulimit -n), and one further process.
+
+            If another worker has NAME, the command waits for it to leave, and then gets its partitions. So a restart moves no other partition.
             """,
         flags: [
             zone, weight, metadata, rejoin, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,

@@ -8,9 +8,9 @@ struct PartitionTableCommand: ClientCommand {
     static let entry = CommandEntry(
         "table", ["GROUP"], "show the owners, moves, balance and load of a group",
         details: """
-            Each character of a bar is one partition, or several in large groups: █ stays, ▒ moves away, ░ arrives. The group is even if each member has its share by weight,
+            Each character of a bar is one partition, or several in large groups: █ stays, ▒ moves away, ░ arrives. The group is even if each worker has its share by weight,
             give or take one partition. -w table prints a line for each partition with its epoch, the fencing token of its owner.
-            If members report load, a second chart has a bar for the load of each member, and a column for that of each of its partitions.
+            If workers report load, a second chart has a bar for the load of each worker, and a column for that of each of its partitions.
             """,
         flags: [revision],
         examples: [
@@ -61,7 +61,7 @@ struct PartitionTableCommand: ClientCommand {
                         + (load.map { [$0] } ?? [])
                 }))
         if loads == nil, revision == nil, settings.balance == .load, !table.members.isEmpty {
-            context.note("no member reports load: see `holdfast help partition join`")
+            context.note("no worker reports load: see `holdfast help partition join`")
         }
         if let plan, !plan.moves.isEmpty {
             context.note("\(plan.moves.count) moves wait for approval: holdfast partition plan \(group)")

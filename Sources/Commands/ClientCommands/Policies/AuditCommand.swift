@@ -6,8 +6,8 @@ internal import Observability
 
 /// `audit`: shows who changed keys, and chooses the keys whose writes are recorded.
 struct AuditCommand: ClientCommand {
-    private static let since = Flag("since", .duration, "only writes of this last time, such as 2h")
-    private static let limit = Flag("limit", .number(in: 1...Int.max), "at most N records, the newest (default: 100)")
+    private static let since = Flag("since", .duration, "only records that are at most this old, such as 2h")
+    private static let limit = Flag("limit", .number(in: 1...Int.max), "print only the newest N records (default: 100)")
     private static let isExact = Flag("exact", "PREFIX is a whole key")
     private static let access = Flag("access", "only changes of users, roles, certificates, quotas and members")
     private static let isJSON = Flag("json", "same as -w json")
@@ -21,9 +21,13 @@ struct AuditCommand: ClientCommand {
     static let entry = CommandEntry(
         "audit", ["[configure|disable|ranges|show]", "[PREFIX]"], "show who changed keys or access, and when",
         details: """
-            `audit configure PREFIX` begins to record every write to these keys, or changes the settings that it names; "" is all keys. A new range takes the others from the range around it. `audit disable PREFIX` ends a range, and
-            `audit ranges` lists the prefixes. `audit PREFIX`, or `audit show PREFIX`, prints the records, newest first.
-            Changes of users, roles, certificates, quotas and members are always recorded, and printed without a PREFIX. With authentication, all need the role root.
+              audit configure PREFIX   record all writes to these keys, or change the settings; "" is all keys
+              audit disable PREFIX     stop recording them
+              audit ranges             list the prefixes that are recorded
+              audit [show] PREFIX      print the records, newest first
+
+            A new prefix inside a recorded one inherits the settings that you do not give. Changes of users, roles, certificates, quotas and members are always recorded, and printed without a PREFIX.
+            With authentication, these commands need the role root.
             """,
         flags: [since, limit, isExact, access, isJSON, keep, size, keepsValues],
         examples: [

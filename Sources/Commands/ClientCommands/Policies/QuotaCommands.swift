@@ -20,7 +20,7 @@ enum QuotaCommands {
             CommandEntry(
                 "set", ["prefix|user", "NAME"], "set limits of a prefix or a user",
                 details:
-                    "A prefix has the keys, topics, names, groups and locks whose names begin with it. Limits that are not given do not change. Keys have no owner, so --keys and --bytes are only for a prefix.",
+                    "The quota of a prefix counts the keys, topics, names, groups and locks whose names begin with it. Limits that are not given do not change. Keys have no owner, so --keys and --bytes are only for a prefix.",
                 flags: [keys, bytes, writes, watchers],
                 examples: [.init("quota set prefix team-a/ --keys 10000 --writes 500", "limit one tenant")]
             ) { line throws(UsageError) in
@@ -49,7 +49,16 @@ enum QuotaCommands {
                 ["client-ids|request-ids|tokens|audit|waiting-calls|registry-history|fences|sequences", "[USER]"],
                 "empty a table that all users share, or a user's part of it",
                 details:
-                    "Requests whose IDs are removed are not executed again: their outcome is unknown. Users whose tokens are removed log in again. Waiting calls are those of the member that responds; they end with UNAVAILABLE. For fences and sequences, give the beginning of their names in the place of USER, which at most 20,000 may have: a deleted fence accepts old tokens, and a deleted sequence repeats its numbers.",
+                    """
+                    What clearing a table means for clients:
+                      client-ids, request-ids   a retry is not executed, and its outcome is unknown
+                      tokens                    users must log in again
+                      waiting-calls             the waiting calls at the member that responds end with UNAVAILABLE
+                      fences                    a deleted fence accepts stale fencing tokens
+                      sequences                 a deleted sequence returns its numbers again
+
+                    For fences and sequences, give a prefix of their names instead of USER. It may match up to 20,000.
+                    """,
                 examples: [.init("quota clear client-ids ann", "remove the IDs that a faulty job has left")]
             ) { line throws(UsageError) in
                 var request = ClearTableRequest()

@@ -49,7 +49,8 @@ public struct ClientProgram: Sendable {
     func start(_ arguments: [String], _ interruption: SignalHandler) -> Start {
         do throws(UsageError) {
             switch try parser(for: arguments).parse(arguments) {
-            case .help(let path): return .ended(help(path))
+            case .help(let path): return .ended(show(help: HelpText(CommandTable(others: others), path).text))
+            case .topic(let topic): return .ended(show(help: topic.text()))
             case .program(let run, let arguments): return .ended(ExitCode(rawValue: run(arguments, environment)))
             case .local(let command): return .ended(carryOut(command))
             case .run(let make, var line):
@@ -86,8 +87,8 @@ public struct ClientProgram: Sendable {
         return ArgumentParser(commands: commands, environment: environment, dialect: dialect)
     }
 
-    private func help(_ path: [CommandEntry]) -> ExitCode {
-        _ = console.write(Array(HelpText(CommandTable(others: others), path).text.utf8), .output)
+    private func show(help text: String) -> ExitCode {
+        _ = console.write(Array(text.utf8), .output)
         return .done
     }
 

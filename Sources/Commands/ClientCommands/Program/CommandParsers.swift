@@ -12,6 +12,7 @@ package enum CommandParsers {
             let parser = ArgumentParser(commands: commands + others, environment: [:], dialect: dialect)
             switch try parser.parse(arguments) {
             case .help(let path): return HelpText(CommandTable(others: others), path).text.isEmpty ? "" : nil
+            case .topic(let topic): return topic.text().isEmpty ? "" : nil
             case .run(let make, let line): _ = try make(line)
             case .local, .program: break
             }

@@ -1,7 +1,7 @@
 /// Selects the behavior where `holdfast` and `etcdctl` differ.
 ///
 /// All commands and flags of etcdctl work in both dialects. The few differences keep existing scripts for `holdfast` working;
-/// `holdfast help` lists them.
+/// `holdfast help etcdctl` lists them.
 public enum Dialect: Hashable, Sendable {
     case holdfast
     /// The program was started as `etcdctl`, through a link of that name.

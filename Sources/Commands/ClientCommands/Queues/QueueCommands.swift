@@ -13,7 +13,7 @@ enum QueueCommands {
         "own-ids", "every key directly below QUEUE/ is an item, also one that `queue put` has not added")
 
     static let group = CommandEntry(
-        group: "queue", "share items among workers; the item of a worker that fails comes back",
+        group: "queue", "share items among workers; if a worker fails, another retries its item",
         [
             CommandEntry(
                 "put", ["QUEUE", "[ITEM]"], "add an item",
@@ -35,7 +35,7 @@ enum QueueCommands {
                 line throws(UsageError) in QueueStatusCommand(queue: try NamedQueue(name(line), line))
             },
             CommandEntry(
-                "retry", ["QUEUE"], "put the failed items back",
+                "retry", ["QUEUE"], "put the failed items back into the queue",
                 flags: [ownIDs], examples: [.init("queue retry mail", "after the cause is fixed")]
             ) {
                 line throws(UsageError) in
@@ -56,8 +56,10 @@ enum QueueCommands {
     }
 
     /// The name is part of the fencing token, which each write of a worker's program sends as metadata.
+    static let nameBytesMax = 4_096
+
     fileprivate static func nameForWorkers(_ line: ParsedArguments) throws(UsageError) -> Key {
-        guard line.words[0].utf8.count <= 4_096 else { throw line.problem("QUEUE has more than 4,096 bytes") }
+        guard line.words[0].utf8.count <= nameBytesMax else { throw line.problem("QUEUE has more than 4,096 bytes") }
         return try name(line)
     }
 }
@@ -174,12 +176,16 @@ private struct QueueWorkCommand: SupervisingCommand {
     static let entry = CommandEntry(
         "work", ["QUEUE"], child: .perhaps, "run a program for each item, oldest first",
         details: """
-            The program gets the item on standard input, unchanged even with --hex or --base64. If it exits with 0 the item is complete. If it fails, or this process does, the item is tried again,
-            by any worker. Its environment has HOLDFAST_ITEM, an ID that is the same in all attempts, and HOLDFAST_ATTEMPT, which counts them from 1.
-            HOLDFAST_ITEM_TOKEN is the fencing token: a number that rises with each attempt. HOLDFAST_FENCE makes the cluster reject writes of `holdfast` commands
-            once another worker may have the item.
-            When this command is stopped, the program has --finish to complete the item. Once it may have got a stop signal, the item comes again whatever the exit code, and the attempt does not count.
-            If the cluster does not respond for three quarters of --ttl, the program gets SIGTERM, and is killed before another worker can get the item.
+            The program gets the item on standard input, unchanged even with --hex or --base64. If it exits with 0, the item is complete. If the program or this process fails,
+            any worker retries the item. The program's environment has
+              HOLDFAST_ITEM         the ID of the item, which is the same in all attempts
+              HOLDFAST_ATTEMPT      the number of the attempt, from 1
+              HOLDFAST_ITEM_TOKEN   the fencing token: a number that rises with each attempt
+              HOLDFAST_FENCE        makes the cluster reject writes of `holdfast` commands once
+                                    another worker may have the item
+
+            When this command is stopped, the program has the time of --finish to complete the item. Many programs exit with 0 at a stop signal, whether they are done or not.
+            So after a stop signal the item is always retried, and that attempt does not count.
             """,
         flags: [
             attempts, delay, limit, QueueCommands.ownIDs, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,

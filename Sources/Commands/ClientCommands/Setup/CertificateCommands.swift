@@ -32,10 +32,10 @@ private struct CertificateIssueCommand: ClientCommand {
     static let entry = CommandEntry(
         "issue", ["DIRECTORY", "USER"], "make or renew the certificate of a user",
         details: """
-            DIRECTORY is that of `holdfast setup`. Writes the certificate, its key and the variables to DIRECTORY/users/USER.
-            Only --grant connects to the cluster, with the operator's variables. A new user gets a random password that
-            is not printed; for the JSON API, set one with `holdfast user passwd`. Later renewals keep --days.
-            A second --grant adds to the first.
+            DIRECTORY is that of `holdfast setup`. Writes the certificate, its key and a file with variables to DIRECTORY/users/USER. A renewal keeps the earlier --days.
+
+            Only with --grant does the command connect to the cluster; it needs the operator's variables then. Each further --grant adds a prefix to the user's role.
+            A new user gets a random password that is not printed. For the JSON API, set one with `holdfast user passwd`.
             """,
         flags: [grant, SetupCommand.days],
         examples: [.init("cert issue prod shop --grant shop/", "a user for an application")]

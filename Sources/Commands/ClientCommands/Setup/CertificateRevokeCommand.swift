@@ -9,9 +9,10 @@ struct CertificateRevokeCommand: ClientCommand {
     static let entry = CommandEntry(
         "revoke", ["PATH"], "reject a certificate from now on, and end its connections",
         details: """
-            PATH is the certificate of a client. The cluster then rejects every certificate with its key; the user stays.
-            If PATH is the folder of a user, of the operator or of a member in the directory of `holdfast setup`, it gets
-            new keys, and all its earlier certificates are revoked. Peers learn of that from their folders.
+            If PATH is the certificate of a client, the cluster rejects every certificate with its key. The user is not deleted.
+
+            PATH may also be the folder of a user, of the operator or of a member in the directory of `holdfast setup`. That folder gets
+            new keys, and all its earlier certificates are revoked. To revoke a member's certificate for peers, copy the updated folders to the other members.
             """,
         examples: [
             .init("cert revoke prod/users/shop", "the key of an application has leaked"),
@@ -96,10 +97,10 @@ struct CertificateRevokeCommand: ClientCommand {
 /// `cert accept`: for the certificate of a user whose name was deleted shortly before.
 struct CertificateAcceptCommand: ClientCommand {
     static let entry = CommandEntry(
-        "accept", ["FILE"], "accept a certificate that begins before a user with its name was deleted",
+        "accept", ["FILE"], "accept the certificate of a user that was deleted and added again",
         details: """
-            Such a certificate may be that of the deleted user, so it is rejected. But issuers set the beginning back,
-            `holdfast cert issue` by an hour. Accept it only if it was issued for the present user.
+            When a user is deleted, the cluster rejects all certificates for that name whose validity began earlier. That can also hit a new user with the same name,
+            because issuers date certificates back, `holdfast cert issue` by an hour. Accept a certificate only if it was issued for the new user.
             """,
         examples: [.init("cert accept prod/users/shop/user.crt", "after shop was deleted and added again")]
     ) { line throws(UsageError) in CertificateAcceptCommand(path: try SnapshotPath.read(line.given)) }

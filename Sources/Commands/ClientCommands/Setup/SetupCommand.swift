@@ -21,12 +21,13 @@ struct SetupCommand: LocalCommand {
     private static let plainBackups = Flag(
         "plain-backups", "for a new cluster: do not encrypt its backups; needed where OpenSSL is in FIPS mode")
     private static let recover = Flag(
-        "recover", "update DIRECTORY/authority if it is an old copy, or a member has moved; --members lists all")
+        "recover",
+        "update DIRECTORY/authority if it is an old copy or a member has moved; list all members in --members")
     private static let rebuild = Flag(
         "rebuild", "let the members found a new, empty cluster, after all have lost their data; the CAs stay")
     private static let site = Flag(
         "site", .text("NAME"),
-        "--members, --recover and --rebuild are for this further site, which accepts the same clients")
+        "apply --members, --recover and --rebuild to this further site, which accepts the same clients")
     private static let replaceCA = Flag<Int64>(
         "replace-ca", .number("STEP", in: 1...3),
         "replace the CAs without an outage: run steps 1, 2 and 3, and copy all folders after each")
@@ -40,12 +41,12 @@ struct SetupCommand: LocalCommand {
         local: "setup", ["DIRECTORY"], "write certificates and configuration files for a cluster with TLS",
         details: """
             Writes a folder for each member, to be copied to its /etc/holdfast, and one for the operator. Peers and clients
-            get separate CAs, authentication is on, and backups are encrypted. It connects to nothing, and prints the next steps.
-            The members found their cluster once, with a file that they then delete. Without data they can only join.
+            get separate CAs, authentication is on, and backups are encrypted. The command connects to nothing, and prints the next steps.
+            The members found a cluster only at their first start, so a member that loses its data cannot start an empty one.
 
             Running it again renews all certificates, with new keys, and adds the members that are new. It never replaces
             the backup key or a configuration file. To correct a cluster that has never started, use a new DIRECTORY.
-            --days is for members and for new users. Other users keep their days, which `cert issue --days` changes.
+            --days applies to members and new users. For other users, run `cert issue --days`.
             """,
         flags: flags,
         examples: [

@@ -24,9 +24,10 @@ package struct SnapshotSaveCommand: ClientCommand {
         var entry = CommandEntry(
             "save", ["FILE"], "download the state of one member into a backup, as etcdctl does",
             details: """
-                Takes the first endpoint whose member proves by a linearizable read that it has every acknowledged write. If none
-                can, as without a quorum, it fails. An existing FILE is replaced only by a backup with a correct SHA-256, and not if it
-                is a later backup, or one of another cluster. Variables do not set --timeout here, and the output is the same with any --write-out.
+                Downloads from the first endpoint whose member proves, by a linearizable read, that it has every acknowledged write. Without a quorum no member can, and the command fails.
+
+                An existing FILE is replaced only after the new backup is verified. The command fails if FILE is a later backup, or one of another cluster.
+                Variables do not set --timeout here, and --write-out has no effect.
                 """,
             flags: [timeout, connectTimeout, ignoresAlarm, rescue, recipient],
             examples: [.init("snapshot save backup.db --endpoints 10.0.0.1:2379", "back up one member")]

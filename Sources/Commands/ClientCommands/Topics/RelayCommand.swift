@@ -27,16 +27,17 @@ struct RelayCommand: TwoClusterCommand {
         FlagValueType(placeholder: "continue|oldest|next|N", allowed: "continue, oldest, next or an offset") { text in
             text == "continue" ? .reset(nil) : Topic.Start(argument: text).map(Goal.reset)
         },
-        "copy nothing; set the position of a relay that has stopped. continue accepts a restore, deleted messages or a deleted target"
+        "copy nothing; set the position of a relay that has stopped. Use continue after a restore, or after messages or the destination's topic were deleted"
     )
 
     static let entry = CommandEntry(
         "relay", ["TOPIC"], "copy a topic to another cluster, each message exactly once, until Ctrl-C",
         details: """
-            The position is stored in the destination, in the same transaction as the messages. So several relays may run at once, and one repeats what a restore of the destination
-            has lost. A new relay starts with the oldest message, and creates the topic with the limits of the source. It waits through outages of both clusters.
-            If it cannot go on without skipping or repeating a message, it fails, and prints the --reset that goes on. The flags for TLS and users apply to the source; those that
-            begin with --dest- apply to the destination.
+            The relay stores its position in the destination, in the same transaction as the messages. So several relays may run at once, and after a restore of the destination
+            a relay copies the lost messages again. A new relay starts with the oldest message, and creates the topic with the limits of the source. It waits through outages of both clusters.
+
+            If the relay cannot continue without skipping or duplicating a message, it fails, and prints the --reset with which it can.
+            The flags for TLS and users apply to the source; those that begin with --dest- apply to the destination.
             """,
         flags: [from, to, into, name, wait, reset] + DestinationCluster.flags,
         examples: [

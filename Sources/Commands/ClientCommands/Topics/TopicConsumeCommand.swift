@@ -9,36 +9,36 @@ internal import Synchronization
 struct TopicConsumeCommand: SupervisingCommand {
     private static let batch = Flag(
         "batch", .number(in: 1...100_000), "give each run up to N messages, one in each line, with 500 kB at most")
-    private static let isGroup = Flag("group", "CONSUMER is a group, whose processes share the messages")
+    private static let isGroup = Flag("group", "CONSUMER is a group, whose workers share the messages")
     private static let partitions = Flag(
         "partitions", .number(in: 1...1_024), "with --group: how many programs can run at the same time (default: 8)")
     private static let key = Flag<MessageKey>(
         "key-field",
         FlagValueType(placeholder: "N|NAME", allowed: "the number of a word, or the name of a JSON member") {
             MessageKey($0)
-        }, "with --group: messages with the same Nth word, or the same JSON member such as customer.id, stay in order")
+        }, "with --group: messages with the same Nth word, or the same JSON field such as customer.id, stay in order")
     private static let isKeyOptional = Flag(
         "key-optional", "with --key-field: messages without that field share one partition, instead of failing")
     private static let member = Flag(
-        "member", .text("NAME"), "with --group: the name of this process in the group (default: consumer-LEASE)")
+        "member", .text("NAME"), "with --group: the name of this worker in the group (default: consumer-LEASE)")
     private static let metadata = Flag(
-        "metadata", .text("TEXT"), "with --member: text for clients that route requests, such as this member's address")
+        "metadata", .text("TEXT"), "with --member: text for clients that route requests, such as this worker's address")
 
     static let entry = CommandEntry(
         "consume", ["TOPIC", "CONSUMER"], child: .perhaps,
         "run a program for each message, and commit when it succeeds",
         details: """
             The program gets one message on standard input, or with --batch those that have arrived. With -w json each is a line as `holdfast topic subscribe -w json` prints it.
-            When it exits with 0 the position moves, unless it may have got a stop signal. After any other code the failure is reported, and the message comes again, with pauses from 1 to 30
-            seconds; a batch is halved. No message is skipped, and after a crash the last run is repeated. Its environment has
-              HOLDFAST_OFFSET      the offset of the message, or of the first one
-              HOLDFAST_ATTEMPT     1, and more after each failure of that message in this process
-              HOLDFAST_PARTITION   with --group: the number of the partition
-              HOLDFAST_PARTITION_EPOCH
-                                   with --group: its fencing token, a number that rises with each owner
-              HOLDFAST_FENCE       makes the cluster reject writes of `holdfast` commands once
-                                   another process has taken over
-            Of several processes with the same CONSUMER one runs the program, and the others wait to take over. With --group they share the messages, and must have the same
+            The consumer's position moves when the program exits with 0, and has got no stop signal. Otherwise the message is retried, with pauses from 1 to 30
+            seconds, and a batch is halved. So no message is skipped, but one may come twice. The program's environment has
+              HOLDFAST_OFFSET            the offset of the message, or of the first one
+              HOLDFAST_ATTEMPT           1, and more after each failure of that message in this process
+              HOLDFAST_PARTITION         with --group: the number of the partition
+              HOLDFAST_PARTITION_EPOCH   with --group: its fencing token, which rises with each owner
+              HOLDFAST_FENCE             makes the cluster reject writes of `holdfast` commands once
+                                         another worker has taken over
+
+            Of several workers with the same CONSUMER one runs the program, and the others wait to take over. With --group they share the messages, and must have the same
             --partitions and --key-field. A new consumer starts with the oldest message. The command waits through outages.
             """,
         flags: [

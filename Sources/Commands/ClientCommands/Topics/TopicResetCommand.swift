@@ -11,7 +11,10 @@ struct TopicResetCommand: ClientCommand {
     static let entry = CommandEntry(
         "reset", ["TOPIC", "CONSUMER"], "set the position of a consumer, or of all partitions of a group",
         details: """
-            A consumer whose next message is no longer kept fails with OFFSET_GONE until it is reset. A running `topic consume` continues at the new position within seconds, and a consumer of a library at its next message; what they process until then may come again. `topic subscribe --consumer` has to be started again. For a relay use `relay --reset`.
+            A consumer whose next message was deleted fails with OFFSET_GONE until it is reset.
+
+            A running `topic consume` continues at the new position within seconds, and a library at its next message. The messages that they process until then may come again.
+            Restart a running `topic subscribe --consumer`. For a relay use `relay --reset`.
             """,
         flags: [start, forgets],
         examples: [

@@ -7,13 +7,14 @@ internal import Observability
 
 /// `history`: shows the changes of a key or a prefix, to find the moment before a mistake.
 struct HistoryCommand: ClientCommand {
-    private static let limit = Flag("limit", .number(in: 1...Int.max), "at most N revisions, the newest (default: 20)")
+    private static let limit = Flag(
+        "limit", .number(in: 1...Int.max), "print only the newest N revisions (default: 20)")
 
     static let entry = CommandEntry(
         "history", ["KEY"], "show what has changed, and when",
         details: """
             Prints the revisions that have changed these keys, newest first, back to the last compaction. Of a revision with many keys it prints their number and the first five.
-            The times are by the leader's clock. To undo a change, give the revision before it to `holdfast undo`.
+            The times are by the leader's clock. To undo the change of revision N, run `holdfast undo` with --to-revision N-1.
             """,
         flags: [KeySelection.prefix, limit],
         examples: [

@@ -13,17 +13,19 @@ internal import LinuxSystem
 /// ``PlanFile`` before its first write.
 struct Reconciliation: Sendable {
     private static let writes = Flag("yes", "write the keys; without it the command only shows the differences")
-    private static let deletesExtra = Flag("delete-extra", "also delete the extra keys")
+    private static let deletesExtra = Flag("delete-extra", "also delete the keys that the preview shows as extra")
     private static let seen = Flag<Int64>(
         "seen-revision", .number(in: 1...Int64.max),
         "the revision of the preview: keys that were written after it stay as they are (default: the current revision)")
 
     static let flags: [any FlagDescription] = [writes, seen, deletesExtra]
     static let details = """
+
         Each key that differs gets a line: missing, changed, extra, or leased. A key with a lease is never written or deleted. A terminal shows 20 keys of each kind, and a pipe gets all.
-        The preview prints the flags that write exactly what it has shown. A key that was written in the meantime stays, and is printed as newer.
+        The preview prints the flags that write exactly what it has shown. A key that was written after the preview stays, and is printed as newer.
+
         The planned writes are kept in a file in TMPDIR or /var/tmp until all are made. `holdfast import` of that file continues an interrupted run.
-        Keys below holdfast/ are left out, unless the prefix begins with that.
+        Keys below holdfast/ are left out, unless the prefix begins with holdfast/.
         """
 
     let writes: Bool

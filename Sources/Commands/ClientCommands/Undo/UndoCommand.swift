@@ -19,14 +19,14 @@ package struct UndoCommand: CheckingCommand {
         @Sendable (_ path: String, Moment?) throws -> (keys: StoreView, revision: MVCC.Revision?)
 
     private static let revision = Flag<Int64>(
-        "to-revision", .number(in: 1...Int64.max), "the moment directly after the write with revision N")
+        "to-revision", .number(in: 1...Int64.max), "go back to the moment directly after the write with revision N")
     private static let time = Flag(
         "to-time",
         FlagValueType(
             placeholder: "MOMENT",
             allowed: "a date, a time and a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00:00+01:00"
         ) { Timestamp($0)?.millisecondsSince1970 },
-        "the moment by the leader's clock, such as 2026-03-01T12:00:00Z")
+        "go back to this moment by the leader's clock, such as 2026-03-01T12:00:00Z")
     private static let backup = Flag(
         "from", .text("PATH"), "read that moment from a backup or a --backup-directory, not from the history")
 
@@ -42,7 +42,7 @@ package struct UndoCommand: CheckingCommand {
         var entry = CommandEntry(
             "undo", ["PREFIX"], "put keys back as they were at an earlier moment",
             details: """
-                Shows how the keys differ from that moment, and with --yes writes them back. "" is all keys. `holdfast history` finds the moment. A backup file needs none.
+                Shows how the keys differ from that moment, and with --yes writes them back. "" is all keys. `holdfast history` finds the moment. With a backup file in --from, the moment is that of the backup.
                 \(Reconciliation.details)
                 """,
             flags: [revision, time, backup, identity] + Reconciliation.flags,

@@ -4,10 +4,10 @@ internal import JSON
 /// `unique claim`: claims a unique value for an owner.
 struct UniqueClaimCommand: ClientCommand {
     private static let time = Flag(
-        "for", .duration, "release the name after this time; a later --confirm without it keeps the name")
+        "for", .duration, "release the name after this time, unless a later claim with --confirm keeps it")
     private static let mustConfirm = Flag("confirm", "keep a name that was claimed with --for; fails if it has expired")
     private static let metadata = Flag(
-        "metadata", .text("TEXT"), "text to store with the name; \"\" erases it (default: it stays)")
+        "metadata", .text("TEXT"), "text to store with the name; \"\" erases it (default: unchanged)")
     private static let others = Flag(
         "and", pairs: "NAMESPACE=NAME", "also claim this name, with the same owner and flags; may be repeated")
     private static let writes = Flag("put", pairs: "KEY=VALUE", "also set this key; may be repeated")

@@ -20,7 +20,7 @@ enum UniqueCommands {
             },
             CommandEntry(
                 "transfer", ["NAMESPACE", "NAME", "OWNER", "NEW-OWNER"], "transfer a name to another owner",
-                details: "No other owner can claim it meanwhile. The claim keeps its lease, end and metadata.",
+                details: "No other owner can claim it meanwhile. The claim keeps its lease, expiry and metadata.",
                 examples: [.init("unique transfer users ann account-7 account-8", "from account-7 to account-8")]
             ) { line throws(UsageError) in
                 let (names, value, owner, other) = (line.words[0], line.words[1], line.words[2], line.words[3])
@@ -34,7 +34,7 @@ enum UniqueCommands {
             CommandEntry(
                 "rename", ["NAMESPACE", "NAME", "NEW-NAME", "OWNER"], "replace a name of an owner by another one",
                 details:
-                    "The claim keeps its lease, end and metadata. If another owner has NEW-NAME, the owner keeps NAME.",
+                    "The claim keeps its lease, expiry and metadata. If another owner has NEW-NAME, the owner keeps NAME.",
                 examples: [.init("unique rename users ann anna account-7", "claim anna and release ann in one step")]
             ) { line throws(UsageError) in
                 let (names, value, other, owner) = (line.words[0], line.words[1], line.words[2], line.words[3])

@@ -27,7 +27,7 @@ struct UniqueConfigureCommand: CheckingCommand {
     private static let quarantine = Flag(
         "quarantine", .timeLimit, "for this time, only its former owner can claim a released name; 0s disables")
     private static let hidesOwners = Flag(
-        "hide-owners", "errors do not name the owner of a name, and only users that may change the rules can read it")
+        "hide-owners", "show the owner of a name only to users that may change the rules, and not in errors")
     private static let ownersAreUsers = Flag(
         "owners-are-users", "with authentication, users claim names only for themselves")
     private static let indexesOwners = Flag(

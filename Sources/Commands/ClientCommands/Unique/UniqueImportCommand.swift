@@ -21,7 +21,7 @@ struct UniqueImportCommand: CheckingCommand {
     private static let isVerbatim = Flag(
         "verbatim", "also claim values that look mangled by an exporter, such as NULL or 1-Mar")
     private static let keepsRules = Flag(
-        "keep-rules", "import an export into a namespace that has other rules, and claim its names by those")
+        "keep-rules", "import an export into a namespace that has other rules, and apply that namespace's rules")
     private static let fileBytesMax = 1 << 30
     private static let rowsShown = 5
 
@@ -31,7 +31,7 @@ struct UniqueImportCommand: CheckingCommand {
             FILE has a name and an owner in each row, and up to 1 GiB; - reads standard input. Fields are separated by commas, semicolons, tabs or |. With a header that has
             titles such as name and owner, or username and id, it may have further columns. If it is not certain which column is which, the file is rejected.
             A file of `holdfast unique export` also creates the namespace, if that does not exist. Of two names that collide, the first in the file is claimed.
-            Rows that cannot be claimed are printed with their line, and the exit code is 1. Names that their owners have already lose nothing, so the command can be run again.
+            Rows that cannot be claimed are printed with their line, and the exit code is 1. A name that its owner has already stays as it is, so you can run the command again.
             """,
         flags: [columns, header, separator, encoding, lacksQuotes, isDryRun, isVerbatim, keepsRules],
         examples: [

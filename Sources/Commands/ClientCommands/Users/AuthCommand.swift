@@ -15,7 +15,7 @@ struct AuthCommand: ClientCommand {
     static let group = CommandEntry(
         group: "auth", "turn authentication on or off",
         details: """
-            Authentication is off in a new cluster, unless `holdfast setup` has made it: every client may do everything. Create the user root before you turn it on:
+            Without authentication every client may do everything. It is off in a new cluster, unless that comes from `holdfast setup`. Create the user root before you turn it on:
               holdfast user add root
               holdfast auth enable
               holdfast --user root auth status

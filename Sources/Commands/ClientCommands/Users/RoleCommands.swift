@@ -31,7 +31,7 @@ enum RoleCommands {
                 "grant-permission", ["ROLE", "read|write|readwrite", "[KEY]", "[END]"],
                 "allow a role to read or write keys, or to use a topic, lock, queue or other named thing",
                 details:
-                    "With END the keys are those from KEY up to, but not including, END. With --prefix, a flag such as --lock covers all names that begin so; for --queue that includes all keys with the prefix.",
+                    "With END the keys are those from KEY up to, but not including, END. With --prefix, a flag such as --lock covers all names that begin with its value; for --queue that includes all keys with the prefix.",
                 flags: rangeFlags,
                 examples: [
                     .init("role grant-permission reader read config/ --prefix", "everything below config/"),

@@ -55,7 +55,7 @@ struct UserListCommand: ResponseCommand {
 
 /// `user get`: prints the roles of a user and their permissions.
 struct UserGetCommand: ResponseCommand {
-    private static let detail = Flag("detail", "print also the permissions of each role")
+    private static let detail = Flag("detail", "also print the permissions of each role")
 
     static let entry = CommandEntry(
         "get", ["USER"], "print the roles of a user", flags: [detail],

@@ -25,7 +25,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         static let peerURLs = Flag(
             "initial-advertise-peer-urls", .text("URL,…"), "this member's URLs in --initial-cluster")
         static let configuration = Flag(
-            "config-file", .text("FILE"), "the member's file for serve, in place of --name, --data-dir and --initial-…")
+            "config-file", .text("FILE"), "read --name, --data-dir and --initial-… from the file for serve")
         static let isSingle = Flag("single-member", "replaces --initial-cluster for a cluster of one member")
         static let time = Flag(
             "to-time",
@@ -33,30 +33,31 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 placeholder: "MOMENT",
                 allowed: "a date, a time and a zone, such as 2026-03-01T12:00:00Z or 2026-03-01T13:00:00+01:00"
             ) { Timestamp($0)?.millisecondsSince1970 },
-            "FILE is a --backup-directory: restore this moment, such as 2026-03-01T12:00:00Z (default: the latest)")
+            "moment to restore from a --backup-directory, such as 2026-03-01T12:00:00Z (default: the latest)")
         static let revision = Flag<Int64>(
             "to-revision", .number(in: 1...Int64.max),
-            "the same for the moment directly after the write with revision N")
+            "restore the moment directly after the write with revision N")
         static let raise = Flag<Int64>(
-            "bump-revision", .number(in: 0...(1 << 61)), "raise revisions by N, if that is more")
+            "bump-revision", .number(in: 0...(1 << 61)), "raise revisions by at least N")
         static let keepsRevisions = Flag(
             "keep-revisions",
-            "keep revisions, history and leases. Only if the old cluster took no write after the backup")
+            "keep revisions, history and leases; only if the old cluster took no write after the backup")
         static let expiresLeases = Flag("expire-leases", "delete the leases of an etcd snapshot too, with their keys")
         static let keepsRegistries = Flag(
-            "keep-registries", "keep topics, unique names, partitions and fenced locks, although etcd has written since"
+            "keep-registries",
+            "if etcd has run on a Holdfast backup and changed keys: keep the topics, unique names, partitions and fenced locks of that backup"
         )
-        static let dropsRegistries = Flag("drop-registries", "leave them out in that case")
+        static let dropsRegistries = Flag("drop-registries", "in the same case: leave them out")
         static let skipsHash = Flag(
-            "skip-hash-check", "accept a wrong or missing SHA-256, or an etcd database that is behind its log")
+            "skip-hash-check", "accept a wrong or missing SHA-256, or an etcd database behind its log")
         static let marksCompacted = Flag(
             "mark-compacted", "no effect: raising revisions always compacts the older ones")
         static let mapSize = Flag("initial-memory-map-size", .text("N"), "no effect: there is no memory map")
         static let logDirectory = Flag("wal-dir", .text("DIRECTORY"), "no effect: the log is always in --data-dir")
         static let allowsNoAuthentication = Flag(
-            "allow-no-auth", "leave authentication off, although it was enabled after the restored moment")
+            "allow-no-auth", "leave authentication off, although it was enabled later")
         static let restoresAccess = Flag(
-            "restore-access", "also undo later changes of users, passwords and roles; certificates stay revoked")
+            "restore-access", "also undo later changes of users and roles; certificates stay revoked")
 
         /// The flags of `serve` that identify the member and its directory.
         static let ofServe = [name, directory, cluster, token, peerURLs]
@@ -76,20 +77,15 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         CommandEntry(
             local: "restore", ["FILE"], "create the data directory of one member of a new cluster",
             details: """
-                Run it for each member with the same FILE, flags and --initial-cluster, and start each member with
-                `holdfast serve` and the same --config-file, or the same --name, --data-dir and --initial-… flags.
-                FILE may be a --backup-directory. Without --to-time and --to-revision its latest moment is restored.
+                Run it for each member with the same FILE, flags and --initial-cluster. Then start `holdfast serve` with the same --config-file, or --name, --data-dir and --initial-… flags.
+                FILE may be a --backup-directory; access that was revoked in its later files stays revoked.
 
-                Revisions go on from the microseconds since 1970, so that none is used twice, and older ones are compacted.
-                Leases of a Holdfast backup are deleted with their keys; those of an etcd snapshot start with their full TTL.
-                Sequences and the offsets of topics jump too. Request IDs that were used after the backup may be used again.
-                Access that later files in the backup directory have taken away stays away.
+                Revisions, sequences and offsets jump ahead, so that none is used twice. Leases of a Holdfast backup are deleted with their keys; those of etcd start with their full TTL.
+                Request IDs that were used after the backup are forgotten.
                 """,
             flags: flags,
             examples: [
-                .init(
-                    "snapshot restore backup.db --name m1 --single-member",
-                    "restore a cluster of one member"),
+                .init("snapshot restore backup.db --name m1 --single-member", "restore a cluster of one member"),
                 .init(
                     "snapshot restore /backup/holdfast --config-file /etc/holdfast/holdfast.yaml",
                     "restore the latest moment for one member"),

@@ -20,7 +20,7 @@ extension FlagTable {
                 default: .text("NAME\(dialect.directorySuffix)")),
             .init(
                 .etcdLogDirectory, "DIR",
-                "where an import finds the log of etcd; this member's log is always in --data-dir"),
+                "directory of etcd's log, when this member imports etcd's data; its own log is always in --data-dir"),
             .init(.configFile, "FILE", "YAML or JSON file with settings; it overrides flags and variables"),
             .init(
                 .snapshotCount, "N", "minimum number of applied entries between two snapshots, 1 or more",
@@ -34,7 +34,7 @@ extension FlagTable {
     private static let backups: [FlagDescription] = [
         .init(
             .backupDirectory, "DIR",
-            "directory for scheduled backups and the log between them; there are none without it"),
+            "directory for scheduled backups and the log between them; without it the member makes no backups"),
         .init(.backupInterval, "TIME", "time between two backups of this member, 1s or more", default: .value("1h")),
         .init(.backupKeep, "N", "number of backups to keep, 1 to 10000", default: .value("48")),
         .init(
@@ -44,7 +44,7 @@ extension FlagTable {
         .init(.backupRecipient, "KEY,…", "public keys of age, to which backups and their log are encrypted"),
         .init(
             .backupLogInterval, "TIME",
-            "write the log as closed files, one for each TIME, 1s to 1h; with --backup-recipient it is 10s unless given"
+            "begin a new file of the log between the backups after this time, 1s to 1h; 10s with --backup-recipient"
         ),
     ]
 
@@ -81,7 +81,7 @@ extension FlagTable {
             default: .text("1.5 election timeouts, in whole seconds")),
         .init(
             .stuckAfter, "TIME",
-            "report a handover, a consumer or a holder that has not advanced for this long; 0 disables",
+            "report stuck work: a partition's move, a consumer or a lock holder without progress for this long; 0 disables",
             default: .value("1m")),
         .init(
             .quotaBytes, "N",
@@ -137,8 +137,10 @@ extension FlagTable {
             "find all members by the SRV records _etcd-server-ssl._tcp.DOMAIN (https) and _etcd-server._tcp.DOMAIN (http), instead of --initial-cluster"
         ),
         .init(.discoveryURL, "URL", "not supported: rejected at a first start, and ignored later"),
-        .init(.discoveryEndpoints, "LIST", "the same"),
-        .init(.discoveryService, "NAME", "ask for _etcd-server-ssl-NAME and _etcd-server-NAME instead"),
+        .init(.discoveryEndpoints, "LIST", "not supported, like --discovery"),
+        .init(
+            .discoveryService, "NAME",
+            "with --discovery-srv: use the records _etcd-server-ssl-NAME and _etcd-server-NAME"),
         .init(
             .initialClusterToken, "TEXT", "distinguishes clusters that use the same URLs",
             default: .value("etcd-cluster")),
@@ -146,14 +148,16 @@ extension FlagTable {
             .forceNewCluster, "",
             "start a new cluster with only this member and its data; only if the other members are lost permanently"),
         .init(.ignoresAlarm, "", "with --force-new-cluster: use this member's data although it has a CORRUPT alarm"),
-        .init(.learnersMax, "N", "maximum number of learners; the leader's value counts", default: .value("1")),
+        .init(
+            .learnersMax, "N", "maximum number of learners; the cluster uses the leader's setting", default: .value("1")
+        ),
         .init(
             .heartbeatInterval, "MS",
             "milliseconds between two heartbeats of the leader, \(range(SettingsLimits.heartbeatMilliseconds))",
             default: .value("100")),
         .init(
             .electionTimeout, "MS",
-            "milliseconds without a heartbeat before a follower starts an election, \(SettingsLimits.heartbeatsPerElectionMin) heartbeats to \(SettingsLimits.electionMillisecondsMax)",
+            "milliseconds without a heartbeat before a follower starts a Raft election, \(SettingsLimits.heartbeatsPerElectionMin) heartbeats to \(SettingsLimits.electionMillisecondsMax)",
             default: .value("1000")),
         .init(
             .autoFinishUpgrade, "BOOL",
@@ -161,7 +165,7 @@ extension FlagTable {
             default: .value("false")),
         .init(
             .leaderPriority, "N",
-            "the healthy member with the highest priority leads, \(range(SettingsLimits.leaderPriority)); 0 leads only as a last resort",
+            "priority for becoming the leader, \(range(SettingsLimits.leaderPriority)); the healthy member with the highest leads, and one with 0 only as a last resort",
             default: .value("1")),
         .init(
             .leaderLeaseReads, "BOOL",
@@ -202,7 +206,7 @@ extension FlagTable {
             .peerAutoTLS, "",
             "without --peer-cert-file: create a self-signed certificate; members then do not verify each other"),
         .init(
-            .selfSignedValidity, "YEARS", "validity of the certificates that a member makes, 1 to 100",
+            .selfSignedValidity, "YEARS", "validity of self-signed certificates in years, 1 to 100",
             default: .value("1")),
         .init(
             .cipherSuites, "LIST", "cipher suites of TLS 1.2 by their IANA names", default: .text("OpenSSL's choice")),
@@ -213,11 +217,11 @@ extension FlagTable {
     private static let users: [FlagDescription] = [
         .init(
             .authToken, "KIND",
-            "kind of login tokens: simple, or jwt,sign-method=METHOD,priv-key=FILE,ttl=TIME; METHOD, such as RS256, is HS, RS, PS or ES with 256, 384 or 512, or EdDSA",
+            "kind of auth tokens: simple, or jwt,sign-method=METHOD,priv-key=FILE,ttl=TIME; METHOD, such as RS256, is HS, RS, PS or ES with 256, 384 or 512, or EdDSA",
             default: .value("simple")),
         .init(
             .authTokenTTL, "SECONDS",
-            "lifetime of an unused simple token in seconds, up to \(SettingsLimits.tokenSeconds.upperBound)",
+            "lifetime of an unused simple auth token in seconds, up to \(SettingsLimits.tokenSeconds.upperBound)",
             default: .value("300")),
         .init(
             .bcryptCost, "N",

@@ -1,26 +1,39 @@
 extension SimulateCommand {
-    /// The help text of `simulate`.
-    public static let helpText = """
-        simulate runs whole Holdfast clusters in one thread on simulated disks, clocks and networks, injects faults and checks
-        invariants. The same seed gives the same run on any machine.
+    /// A page of the help. Each fits a screen or two.
+    public enum HelpPage: String, Hashable, Sendable, CaseIterable {
+        case overview
+        case mutations
+        case modelCheck = "model-check"
+
+        /// The page about the command that a command line names.
+        init(about arguments: [String]) { self = arguments.compactMap(Self.init(rawValue:)).first ?? .overview }
+
+        public var text: String {
+            switch self {
+            case .overview: SimulateCommand.overviewText
+            case .mutations: SimulateCommand.mutationsText
+            case .modelCheck: SimulateCommand.modelCheckText
+            }
+        }
+    }
+
+    private static let overviewText = """
+        simulate runs whole Holdfast clusters in one thread on simulated disks, clocks and networks,
+        injects faults and checks invariants. The same seed gives the same run on any machine.
 
         Commands
-          simulate --seed N           run one seed
-          simulate --seeds A..<B      run all seeds of a range (at most \(CampaignOptions.seedsMax)), in several processes
-          simulate mutations          inject each known bug; print the invariant that detects it and the number of seeds
-                                      needed; only in builds with --traits Mutations
-          simulate shrink --seed N    find the smallest part of a failing run that still fails; print it and draw a diagram
-          simulate model-check        list the scopes (small clusters) and the events that may happen in each
-          simulate model-check NAME   search every state of one scope, or stop at the first violation and print the fewest
-                                      steps that lead to it
-          simulate model-check --all  search all scopes, one after the other, but for the one that is too large
-          simulate help               print this text
+          simulate --seed N          run one seed
+          simulate --seeds A..<B     run the seeds of a range, up to \(CampaignOptions.seedsMax), in several processes
+          simulate shrink --seed N   find the smallest part of a failing run that still fails, and draw it
+          simulate mutations         check that each known bug is detected; see simulate help mutations
+          simulate model-check       search all states of small clusters; see simulate help model-check
 
         Flags for one seed or a range
-          --profile NAME    light: 3 members, few faults; full: everything, drawn from the seed; long: full, for minutes;
-                            whole: whole members, and clients of the library; minority: whole, with faults of a
-                            minority, which clients must not notice (default: full)
-          --focus NAMES     whole, minority: run only these workloads, with this plan of the operator and these features,
+          --profile NAME    light: 3 members, few faults; full: everything, drawn from the seed;
+                            long: full, for minutes; whole: whole members, and clients of the library;
+                            minority: whole, with faults of a minority, which clients must not notice
+                            (default: full)
+          --focus NAMES     whole, minority: run only these workloads, operator plans and features,
                             such as lock,backup,outage; an unknown name prints the list
           --mutation ID     inject the known bug ID, such as Z21; only in builds with --traits Mutations
           --unmasked        with --mutation: also remove the second defence that hides the bug
@@ -28,30 +41,18 @@ extension SimulateCommand {
         Flags for a range
           --jobs N          number of processes, 1 to 256 (default: one for each processor)
           --minutes N       stop after N minutes, 1 to 10000 (default: no limit)
-          --twice WHICH     run seeds a second time and compare the results: none, hundredth or all (default: hundredth)
-          --canary          report an injected failure for one seed in a hundred, to test the reporting; the command fails
+          --twice WHICH     run seeds a second time and compare the results: none, hundredth or all
+                            (default: hundredth)
+          --canary          fail one seed in a hundred on purpose, to test the reporting
 
         Flags for one seed, and for shrink
           --trace           print a line for each event; not for shrink
-          --only LIST       keep only these faults: 3,7/2 is fault 3, and fault 7 for half of its time; none is no fault
+          --only LIST       keep only these faults, or none; 3,7/2 is fault 3, and half the time of fault 7
           --clients N       maximum number of clients, 1 to 1000
           --watchers N      maximum number of clients that watch, 0 to 1000
           --holders N       maximum number of clients that hold leases, 0 to 1000
           --milliseconds N  simulated time after which no fault begins or lasts
           --svg FILE        shrink: file for the diagram (default: /tmp/holdfast-simulate-SEED.svg)
-
-        Flags for mutations
-          --row ID          test only this mutation
-          --most N          maximum number of seeds for each mutation, 1 to 100000 (default: the budget of its row)
-          --fast            first try the seed that detected the mutation last time, and store new ones in
-                            \(MutationSeeds.path)
-          --profile NAME, --jobs N
-
-        Flags for model-check
-          --states N        stop after N states (default: the limit of the scope)
-          --consequences    do not compare each step with the reference implementation of Raft, so that the search finds what
-                            a wrong step leads to
-          --mutation ID, --unmasked
 
         A time may also have a unit, such as 500ms, 10s or 1h30m.
 
@@ -59,11 +60,48 @@ extension SimulateCommand {
           swift run -c release simulate --seed 4711 --trace
           swift run -c release simulate --seeds '0..<1000'
           swift run -c release simulate shrink --seed 4711
-          swift run -c release --traits Mutations simulate mutations --row Z21
-          swift run -c release simulate model-check figure8
-          swift run -c release --traits Mutations simulate model-check figure8 --mutation Z21 --consequences
 
         Exit codes: 0 pass, 1 an invariant was violated or the command failed, 2 invalid command line.
+
+        """
+
+    private static let mutationsText = """
+        simulate mutations injects each known bug. It prints the invariant that detects the bug, and the
+        number of seeds needed. The command works only in builds with --traits Mutations.
+
+        Flags
+          --row ID          test only this mutation
+          --most N          maximum number of seeds for each mutation, 1 to 100000
+                            (default: the mutation's own budget)
+          --fast            first try the seed that detected the mutation last time, and store new ones in
+                            \(MutationSeeds.path)
+          --profile NAME, --jobs N
+                            as in simulate help
+
+        Example
+          swift run -c release --traits Mutations simulate mutations --row Z21
+
+        """
+
+    private static let modelCheckText = """
+        simulate model-check searches every state of a scope: a small cluster with a few possible events.
+        It stops at the first violation, and prints the fewest steps that lead to it.
+
+        Commands
+          simulate model-check        list the scopes, and the events that may happen in each
+          simulate model-check NAME   search one scope
+          simulate model-check --all  search all scopes, except the one that is too large
+
+        Flags
+          --states N        stop after N states (default: the limit of the scope)
+          --consequences    do not compare each step with the reference implementation of Raft, so that the
+                            search finds what a wrong step leads to
+          --mutation ID, --unmasked
+                            as in simulate help
+
+        Examples
+          swift run -c release simulate model-check figure8
+          swift run -c release --traits Mutations simulate model-check figure8 --mutation Z21 --consequences
 
         """
 }

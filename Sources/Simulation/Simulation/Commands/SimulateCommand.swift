@@ -4,7 +4,7 @@ private typealias Flags = SimulateFlags
 
 /// The parsed command line of `simulate`.
 public enum SimulateCommand: Hashable, Sendable {
-    case help
+    case help(HelpPage)
     case run(RunRequest)
     case campaign(CampaignOptions)
     case shrink(ShrinkOptions)
@@ -27,11 +27,11 @@ public enum SimulateCommand: Hashable, Sendable {
     public init(_ arguments: [String]) throws(UsageError) {
         let rest = arguments.dropFirst()
         if arguments.contains("--help") || arguments.contains("-h") {
-            self = .help
+            self = .help(HelpPage(about: arguments))
             return
         }
         switch arguments.first {
-        case nil, "help": self = .help
+        case nil, "help": self = .help(HelpPage(about: arguments))
         case "mutations": self = .mutations(try Self.mutations(rest))
         case "shrink": self = .shrink(try Self.shrink(rest))
         case "model-check": self = .scope(try ScopeRequest(rest))

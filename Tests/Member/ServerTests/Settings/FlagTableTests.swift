@@ -60,7 +60,9 @@ import Testing
         #expect(Set(FlagTable.rules.map(\.name)).count == FlagTable.rules.count)
         for flag in SupportedFlag.allCases {
             #expect(FlagTable.rule(named: flag.rawValue)?.treatment == .supported(flag))
-            #expect(ServerSettings.usage.contains("  --\(flag.rawValue) "))
+            for text in [ServerSettings.usage(of: .holdfast), ServerSettings.reference(of: .holdfast)] {
+                #expect(text.split(whereSeparator: \.isWhitespace).contains("--\(flag.rawValue)"))
+            }
         }
     }
 

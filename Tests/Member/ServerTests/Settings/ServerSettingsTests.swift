@@ -198,7 +198,7 @@ import Testing
         #expect(ServerSettings.parse(arguments: ["--help"]) == .usage)
         #expect(ServerSettings.parse(arguments: ["-version"]) == .version)
         #expect(rejection(["--nonsense", "--help"]) == "--nonsense: is not known; see holdfast serve --help")
-        #expect(ServerSettings.usage.split(separator: "\n").allSatisfy { $0.count <= 120 })
+        #expect(ServerSettings.usage(of: .etcd).split(separator: "\n").allSatisfy { $0.count <= 100 })
     }
 
     @Test(

@@ -99,17 +99,19 @@ import Testing
 
     @Test("the examples in the help text are valid command lines")
     func examples() throws {
-        let examples = SimulateCommand.helpText.split(separator: "\n").filter { $0.contains("swift run") }
+        let lines = SimulateCommand.HelpPage.allCases.flatMap { $0.text.split(separator: "\n") }
+        let examples = lines.filter { $0.contains("swift run") }
         #expect(examples.count >= 5)
         for example in examples {
             let words = example.replacing("'", with: "").split(separator: " ").drop { $0 != "simulate" }.dropFirst()
-            #expect(try SimulateCommand(words.map(String.init)) != .help)
+            if case .help = try SimulateCommand(words.map(String.init)) { Issue.record("\(example) is help") }
         }
     }
 
     @Test("an empty command line and the help command print the help text")
     func help() throws {
-        for text in ["", "help", "--help", "--seed 1 --help"] { #expect(try parse(text) == .help) }
+        for text in ["", "help", "--help", "--seed 1 --help"] { #expect(try parse(text) == .help(.overview)) }
+        #expect(try parse("help mutations") == .help(.mutations) && parse("model-check -h") == .help(.modelCheck))
     }
 
     @Test(
