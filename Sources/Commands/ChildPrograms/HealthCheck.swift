@@ -11,9 +11,9 @@ package struct HealthCheck: Sendable {
     struct Failure: Error, CustomStringConvertible { var description: String }
 
     package var command: String
-    /// Between the starts of two checks. One that takes longer has failed.
+    /// The time between the starts of two checks. A check that takes longer has failed.
     package var interval = Duration.seconds(5)
-    /// So many in a row make the program unhealthy.
+    /// The number of failed checks in a row that make the program unhealthy.
     package var failures = 3
     /// Further time that the program has for its first success.
     package var startTime = Duration.zero
@@ -55,7 +55,7 @@ package struct HealthCheck: Sendable {
     /// One run of the command, in a task of its own: no failure may wait for a check that cannot be killed, as on a hung disk.
     private struct Run {
         let task: Task<Void, Never>
-        /// Has one element at the end: why it has failed, or nil.
+        /// Yields one element when the check ends: why it has failed, or nil if it has passed.
         let result: AsyncStream<String?>
         let end: End
 
@@ -78,7 +78,7 @@ package struct HealthCheck: Sendable {
         }
     }
 
-    /// Returns why it has failed. No check starts while the one before runs.
+    /// Returns why the check has failed; nil if it has passed. No check starts while the previous one runs.
     private func check(after last: inout Run?, by launcher: any ProgramLauncher, variables: [String: String]) async
         -> String?
     {

@@ -23,12 +23,12 @@ package struct LifeCycle: Sendable {
         case programStarted
         /// The program itself has ended. Processes that it has started may still run.
         case programExited
-        /// It is being stopped, because the session has too little time left.
+        /// The program is being stopped, because the session has too little time left.
         case shortage
         case programEnded
     }
 
-    /// In the order in which they have to happen.
+    /// What the command has to do. Effects are returned in the order in which they have to happen.
     package enum Effect: Hashable, Sendable {
         /// Remove the address of a service.
         case withdraw
@@ -41,14 +41,14 @@ package struct LifeCycle: Sendable {
         case suspend(after: Duration)
     }
 
-    /// Those that end a command. SIGHUP is also the request to reload.
+    /// The signals that end a command. SIGHUP is also the request to reload.
     package static let stopSignals: [Signal] = [.terminate, .interrupt, .quit, .hangup]
-    /// Those that mean something only to the program.
+    /// The signals that mean something only to the program, and are passed on.
     package static let passedSignals: [Signal] = [.user1, .user2, .alarm, .windowChange] + Signal.realTime
     package static let suspendSignals: [Signal] = [.suspend, .backgroundRead, .backgroundWrite]
-    /// For a program that has got Ctrl-Z, and restores the terminal before it stops.
+    /// The time that a program gets after Ctrl-Z to restore the terminal before it is stopped.
     private static let suspendTime = Duration.milliseconds(100)
-    /// `timeout` sends its signal twice. That is not a user who cannot wait.
+    /// A signal that is repeated within this time counts once, because `timeout` sends its signal twice.
     private static let echoTime = Duration.seconds(1)
 
     /// A program that exits because of a stop signal usually takes less than this.
@@ -158,7 +158,7 @@ package struct LifeCycle: Sendable {
             // A reload of a service must not end its standbys.
             if !isAtTerminal { return [] }
         }
-        // An enclosing command follows SIGINT with SIGTERM. Only the same signal again is a user who cannot wait.
+        // An enclosing command follows SIGINT with SIGTERM. Only the same signal again means that the user wants to skip the wait.
         let first = firstArrivals[signal] ?? time
         firstArrivals[signal] = first
         let isPassed = kind == .once && programs > 0

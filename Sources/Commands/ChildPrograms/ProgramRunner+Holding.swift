@@ -7,7 +7,7 @@ package import Holdfast
 internal import LinuxSystem
 internal import Synchronization
 
-/// For the commands that run their program once, while they hold a lock, a leadership or a registration.
+/// For the commands that run their program once, while they hold a lock, an election or a registration.
 extension ProgramRunner {
     /// The command has given up its resource, or lost it.
     package struct Loss: Error, CustomStringConvertible {
@@ -106,7 +106,7 @@ extension ProgramRunner {
         return ending.code
     }
 
-    /// Runs `body` when the locks or the leadership are held, with a lease of their own.
+    /// Runs `body` when the locks are held or the election is won, with a lease of their own.
     ///
     /// - Parameters:
     ///   - resource: for messages, such as `lock jobs`.
@@ -116,7 +116,7 @@ extension ProgramRunner {
         _ resource: String, until deadline: HoldfastClock.Instant?, with client: HoldfastClient,
         wanted: () -> Acquisition, _ body: (Hold, Attempt) async throws -> Int32
     ) async throws -> Int32 {
-        // For a program that even SIGKILL does not end.
+        // The cluster enforces this limit too, in case even SIGKILL does not end the program.
         let limit = settings.maxHold.map { $0 + (settings.grace ?? Supervisor.defaultGrace) + settings.timeToLive }
         return try await repeatWait(for: resource, until: deadline, with: client) { progress in
             try await client.hold(
@@ -149,14 +149,14 @@ extension ProgramRunner {
         var last: Attempt?
     }
 
-    /// A wait that the end of its lease or a quota has ended begins again, at the end of the queue.
+    /// Waits again, at the end of the queue, if a wait has ended because its lease expired or a quota was reached.
     /// Without a deadline the first request must be accepted in time.
     private func repeatWait(
         for resource: String, until deadline: HoldfastClock.Instant?, with client: HoldfastClient,
         _ attempt: (Progress) async throws -> Int32
     ) async throws -> Int32 {
         let stopped = settings.command.isEmpty ? "" : "; the program was stopped"
-        // Even a single try may have to wait for a quota's rate.
+        // Even `--wait 0s` may be delayed by a quota of writes per second, so it gets at least one request timeout.
         let rateDeadline = deadline.map { max($0, .now + client.configuration.requestTimeout) }
         let isOver: @Sendable () -> Bool = { [self] in !hasStarted && rateDeadline.map { .now >= $0 } ?? false }
         let progress = Progress()

@@ -36,7 +36,7 @@ extension ProgramRunner {
                     throw error
                 }
             #endif
-            // It was an orderly end, and a later signal must not make the work run beside those daemons.
+            // The program has left daemons after an orderly end. A later signal must not cause a retry, which would run beside them.
             if ending.hasLeftDaemons { return }
             if ending.interruption == nil {
                 if ending.code == 0 {

@@ -42,7 +42,7 @@ package final class ProgramRunner: Sendable {
     private struct Program {
         let process: any SupervisedProcess
         let session: Session?
-        /// Whether it handled the stop signal when the command got that. Some programs remove their handlers before they exit.
+        /// Whether the program had a handler for the stop signal when the command got that signal. Some programs remove their handlers before they exit.
         var handledStop = false
     }
 
@@ -204,7 +204,7 @@ package final class ProgramRunner: Sendable {
                             ($0.lifeCycle.stop != nil, !$0.programs.isEmpty)
                         }
                         guard !isStopping else { throw CancellationError() }
-                        // At the limit on tasks the other programs make room, because those with an input end by themselves.
+                        // At the limit on tasks a start may wait for other programs to end, because programs with an input end by themselves.
                         mayWait = input?.isEmpty == false && hasPrograms
                         var start = ProgramStart(
                             command: command, variables: variables, input: input,

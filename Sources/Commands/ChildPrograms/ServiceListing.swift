@@ -28,7 +28,7 @@ package final class ServiceListing: Sendable {
     /// Runs the program, and kills it if the key is deleted or may have expired. Returns its exit code.
     package func run(_ attempt: ProgramRunner.Attempt) async throws -> Int32 {
         let registration = Registration(of: key, as: value, in: attempt.session)
-        // So that a missing permission, for example, keeps the program from starting.
+        // The key is written first, so that an error such as a missing permission keeps the program from starting.
         let isOwn = Mutex(runner.settings.health == nil ? try await registration.write() : nil)
         try attempt.begin()
         return try await run(with: attempt.session.client) {
@@ -54,7 +54,7 @@ package final class ServiceListing: Sendable {
         }
     }
 
-    /// Runs the program whatever happens to the key, and writes that again. Even a permission that is revoked may be granted again.
+    /// Runs the program whatever happens to the key, and keeps writing the key again. It also retries after a denial, because a revoked permission may be granted again.
     package func runThroughOutages(with client: HoldfastClient) async throws -> Int32 {
         try await checkPermission(client)
         return try await run(with: client) {

@@ -4,13 +4,13 @@ package import LinuxSystem
 package protocol SupervisedProcess: Sendable {
     func send(_ signal: Signal, to receivers: SignalReceivers)
 
-    /// Sends SIGTERM to all of them, unless they have had it. Many programs take a second one as the request to skip their clean-up.
+    /// Sends SIGTERM to the program and its descendants, unless they have had it. Many programs take a second one as the request to skip their clean-up.
     func dismiss()
 
     /// Waits for the end of the program itself, also in a cancelled task, and returns the exit code that a shell would report.
     func exitCode() async throws -> Int32
 
-    /// After that: whether one of its descendants still runs.
+    /// After the end of the program: whether one of its descendants still runs.
     var hasChildren: Bool { get }
 
     /// Waits until ``hasChildren`` is false, also in a cancelled task.
@@ -63,7 +63,7 @@ package enum SignalReceivers: Hashable, Sendable {
 package protocol ProgramLauncher: Sendable {
     func start(_ program: ProgramStart) throws -> any SupervisedProcess
 
-    /// A stop signal that a bystander has got, to which the command itself sends none.
+    /// The stop signal that a witness process has got. The command never signals that process, so the signal came from outside.
     var broadcast: Broadcast { get }
 
     /// Stops this process as Ctrl-Z does, and returns when it continues.

@@ -122,7 +122,7 @@ package struct Supervisor: Sendable {
             guard let session, let pause = session.pauseText(lateBy: late) else {
                 return Self.shortage(session?.rejectionText)
             }
-            // The renewal is just as late, and may still be in time.
+            // The same pause has delayed the renewal of the session, which may still arrive in time.
             try await HoldfastClock().sleep(for: min(session.remaining / 2, .milliseconds(100)))
             if !mayStart { return Self.shortage(pause) }
         }
@@ -199,7 +199,7 @@ package struct Supervisor: Sendable {
         process.send(.kill, to: .all)
     }
 
-    /// Renewals move the end of this wait. Returns how much too late it has ended.
+    /// Renewals move the end of this wait. Returns by how much the wait has overrun.
     private func wait(untilLeft time: Duration) async throws -> Duration {
         var remaining: Duration { session?.remaining ?? .seconds(86_400) }
         while true {

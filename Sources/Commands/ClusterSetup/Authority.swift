@@ -21,7 +21,7 @@ struct Authority {
     let hasDroppedCA: Bool
 
     var ends: Int64 { trusted[0].ends }
-    /// Those of the CAs whose keys the directory has.
+    /// The key hashes of the CAs whose private keys the directory has.
     var keyHashes: [[UInt8]] { trusted.prefix(former == nil ? 1 : 2).map(\.keyHash) }
     private var revocations: SetupFile { SetupFile(home, "\(name).crl") }
 

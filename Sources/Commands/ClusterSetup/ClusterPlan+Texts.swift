@@ -2,7 +2,7 @@ internal import LinuxSystem
 internal import ServerConfiguration
 
 extension ClusterPlan {
-    /// That of the package.
+    /// The data directory of the Debian package.
     static let dataDirectory = "/var/lib/holdfast"
 
     /// Where a member's ``ServerConfiguration/FoundingFile`` is below the directory of `setup`.

@@ -7,7 +7,7 @@ internal import TLS
 struct Inventory {
     private let path: String
     private let members: [String]
-    /// Those that have a folder, without root.
+    /// The users that have a folder, without root.
     let users: [String]
 
     init(_ path: String) throws {

@@ -85,7 +85,7 @@ package struct SetupDirectory {
 
     private var authorities: [Authority] { [clients] + peers.keys.sorted().compactMap { peers[$0] } }
 
-    /// That of the first site for a folder that is not on the list.
+    /// The peer CA of a member's site, or that of the first site if the member is not on the list.
     func peerCA(ofMember name: String) -> Authority {
         plan.members.first { $0.name == name }.flatMap { peers[$0.peerCA] } ?? peers["peer-ca"] ?? clients
     }
@@ -115,7 +115,7 @@ package struct SetupDirectory {
         let own = Inventory.folder(ofUser: user)
         let (folder, days) = ("\(path)/\(own)", try days ?? inventory.days(of: own) ?? daysOfMembers())
         var request = CertificateRequest(user, .client)
-        // The former certificate may be the first since its name was deleted. A renewal must not begin before that.
+        // A renewal must not be dated before the former certificate. A user of this name may have been deleted just before that, and the cluster would reject it.
         if let former = try inventory.issued(to: own).last {
             request.backdatedSeconds = min(request.backdatedSeconds, max(SetupTime.now - former.issued - 1, 0))
         }

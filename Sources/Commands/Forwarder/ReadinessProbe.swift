@@ -5,7 +5,7 @@ internal import Reactor
 final class ReadinessProbe: ConnectionHandler {
     enum Result {
         case ready
-        /// It says so, or does not respond in time.
+        /// The member reports that it is not ready, or does not respond in time.
         case notReady
         /// It uses TLS, for which the gateway has no certificate, or it has no such page.
         case unsupported

@@ -6,7 +6,7 @@ internal import ServerConfiguration
 
 /// `holdfast`: the server, the client and the backup tool in one program.
 ///
-/// `holdfast help` lists the commands and the exit codes. Started through a link named `etcd`, `etcdctl` or `etcdutl`, the program behaves like
+/// `holdfast help` lists the commands. Started through a link named `etcd`, `etcdctl` or `etcdutl`, the program behaves like
 /// that program.
 @main
 enum HoldfastProgram {

@@ -5,7 +5,7 @@ public enum MigrationEvent: Hashable, Sendable {
     /// The target serves no clients from here on.
     case claimed
     case downloading
-    /// So many versions of the snapshot, which has `keys` current keys, are in the target.
+    /// The target has this number of versions of the snapshot, which has `keys` current keys.
     case copying(versions: Int, keys: Int)
     /// An earlier run has copied everything up to this revision.
     case resuming(Revision)

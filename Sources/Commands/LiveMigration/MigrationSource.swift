@@ -1,7 +1,7 @@
 public import Coordination
 public import MVCC
 
-/// The running etcd that a ``Migrator`` reads. Reads are linearizable, and every call may be repeated.
+/// The running etcd that a ``Migrator`` reads. Reads are linearizable, and every call is safe to retry.
 public protocol MigrationSource: Sendable {
     func position() async throws -> (cluster: UInt64, revision: Revision)
 
@@ -46,7 +46,7 @@ public enum AuthVersion: Hashable, Sendable {
     case unknown
 }
 
-/// The new cluster that a ``Migrator`` writes to. Every call may be repeated.
+/// The new cluster that a ``Migrator`` writes to. Every call is safe to retry.
 public protocol MigrationTarget: Sendable {
     func status() async throws -> (cluster: UInt64, migration: MigrationStatus)
 

@@ -4,7 +4,7 @@ internal import Holdfast
 internal import HoldfastAPI
 
 extension HoldfastClient {
-    /// Sends a command of a mirror to the leader. It may be repeated.
+    /// Sends a command of a mirror to the leader. It is safe to retry.
     func apply(_ command: MigrationCommand, _ request: MigrationApplyRequest = MigrationApplyRequest())
         async throws(HoldfastError) -> MigrationResponse
     {

@@ -12,7 +12,7 @@ internal import MVCC
 ///
 /// Each watch has a cursor of its own. ``confirm()`` makes the one of the other reads cover them all, and the second site stores that one.
 final class MirrorSource {
-    /// No cluster has this history. The report of a mirror has it once an etcd has gone back, whose revisions may catch up again.
+    /// A history ID that no cluster has. A mirror stores it once the revision of an etcd has fallen, so that later runs fail even if the revision rises again.
     static let lostHistory = UInt64.max
 
     private let plain: HoldfastClient
@@ -58,9 +58,9 @@ final class MirrorSource {
             guard error.code == .unsupported else { throw error }
             time = nil
         }
-        // Any member that has the cursor tells the time, so it may be behind the watches.
+        // Any member that has reached the cursor can return the time, so that response may be older than the watches.
         if time == nil || cursor.isOwn || !watches.allSatisfy(cursor.covers) { try await position() }
-        // What the first site had lost before the read above, it still lacks.
+        // Check the watches' cursors too: if the first site had lost their changes before the read above, it still lacks them.
         for watch in watches where !cursor.covers(watch) { _ = try await header(from: plain.reading(watch.copy())) }
     }
 

@@ -14,7 +14,7 @@ struct SupervisedProgram: Sendable {
     static let finishFlag = Flag(
         "finish", .timeLimit,
         "when this command is stopped, let the program finish for this time before it gets SIGTERM (default: 15s)")
-    /// With the grace period that is less than the 30 seconds for which Kubernetes waits.
+    /// This time and the grace period together are less than the 30 seconds for which Kubernetes waits.
     private static let finishingTime = Duration.seconds(15)
     static let lockDelayFlag = Flag(
         "lock-delay", .timeLimit,
@@ -98,7 +98,7 @@ struct SupervisedProgram: Sendable {
         throw CommandError(missingProgram: name)
     }
 
-    /// Runs `body` when the locks or the leadership are held. See ``ProgramRunner/hold(_:until:with:wanted:_:)``.
+    /// Runs `body` when the locks are held or the election is won. See ``ProgramRunner/hold(_:until:with:wanted:_:)``.
     func hold(
         _ resource: String, until deadline: HoldfastClock.Instant? = nil, in context: CommandContext,
         wanted: @escaping @Sendable () -> Acquisition,
@@ -125,7 +125,7 @@ struct SupervisedProgram: Sendable {
         in context: CommandContext, reportsLossItself: Bool = false,
         _ body: @escaping @Sendable (ProgramRunner, HoldfastClient) async throws -> Int32
     ) async throws -> ExitCode {
-        // Otherwise a standby would fail only when it is needed.
+        // A missing program is reported now. Otherwise a standby would fail only when it is needed.
         try checkExists(in: context)
         return try await context.withQueuedErrors { context in
             let processes = ProcessLauncher(context)

@@ -54,7 +54,7 @@ struct AlarmCommand: ResponseCommand {
             #endif
             guard mayClear else { throw Self.corruptAlarm }
             var all = found
-            // A member may reject these, and the others then stay too.
+            // CORRUPT alarms come first: a member may reject clearing them, and the other alarms must then stay too.
             for (place, alarm) in (corrupt + found.alarms.filter { $0.alarm != .corrupt }).enumerated() {
                 let request = AlarmRequest(action: .deactivate, memberID: alarm.memberID, alarm: alarm.alarm)
                 do throws(HoldfastError) {

@@ -73,7 +73,7 @@ struct ClusterSurvey {
         let urls =
             best?.overview?.members.map { ($0.id, $0.clientURLs) } ?? listed.map { ($0.id.number, $0.clientURLs) }
         let missing = urls.filter { view(of: $0.0) == nil && error(at: $0.1) == nil }
-        // The time for which an exact overview has waited for them counts.
+        // An exact overview has already waited for these members, so that time is subtracted.
         let timeout = context.options.timeout
         let rest = best == nil ? timeout : max(timeout - Self.timeLimit, timeout / 4)
         await ask(missing.compactMap(\.1.first), of: cluster, within: rest)
@@ -109,7 +109,7 @@ struct ClusterSurvey {
                             separator: "; ")))
             }
         }
-        // An endpoint that no member advertises may still be the way to one that has not responded.
+        // An endpoint that no member advertises may still lead to a member that has not responded.
         if overview.members.contains(where: { $0.report != nil && view(of: $0.id) == nil }) {
             let advertised = overview.members.flatMap(\.clientURLs)
             for endpoint in endpoints.given where !advertised.contains(where: { Self.names($0, endpoint) }) {
@@ -158,7 +158,7 @@ struct ClusterSurvey {
         }
         let overview = status.appliedIndex > 0 ? try? await settledOverview(client) : nil
         if overview?.exact == true, let id = overview?.header?.memberID, let own = overview?.member(id)?.report {
-            // It is newer, and behind a load balancer it may be from another member.
+            // The overview is newer than the status, and behind a load balancer it may be from another member.
             (status.id, status.leader) = (MemberID(id), own.leader == 0 ? nil : MemberID(own.leader))
         }
         // A learner and a member without a leader may not respond to that call.

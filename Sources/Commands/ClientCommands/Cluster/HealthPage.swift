@@ -4,7 +4,7 @@ internal import HoldfastAPI
 internal import JSON
 
 extension HoldfastError {
-    /// Whether the cluster does not serve, as opposed to this user, or the learner that was asked.
+    /// Whether the error means an outage of the cluster, and not a problem of this user or a request to a learner.
     var meansOutage: Bool { kind == .unavailable && etcdError != .notSupportedForLearner }
 }
 

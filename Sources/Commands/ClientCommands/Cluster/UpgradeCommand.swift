@@ -68,7 +68,7 @@ struct UpgradeCommand: ClientCommand {
         "no member runs the release of this command, which has feature level \(Command.featureLevel). Upgrade the members first, or finish with the `holdfast` of their release.\nNothing was changed."
     )
 
-    /// Both calls can be repeated.
+    /// Both calls are safe to retry.
     private func ask(_ context: CommandContext) async throws -> UpgradeResponse {
         try await context.withClient {
             guard finishes else { return try await $0.ask(.upgradeStatus, UpgradeRequest()) }

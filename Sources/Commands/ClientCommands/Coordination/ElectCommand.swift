@@ -3,7 +3,7 @@ internal import EtcdAPI
 internal import Holdfast
 internal import JSON
 
-/// `elect`: runs a program while this process is the elected leader, or prints the leader.
+/// `elect`: runs a program while this process is the winner of an election, or prints the winner.
 struct ElectCommand: SupervisingCommand {
     private static let isObserver = Flag(
         "observe", "print the winner's value, now and when it changes; a winner that resigns at once may be left out")
@@ -34,7 +34,7 @@ struct ElectCommand: SupervisingCommand {
     ) { line throws(UsageError) in try ElectCommand(line) }
 
     let election: Key
-    /// The value to announce as leader; nil for observing only.
+    /// The value to announce as the winner; nil for observing only.
     let value: Value?
     let isListener: Bool
     let program: SupervisedProgram

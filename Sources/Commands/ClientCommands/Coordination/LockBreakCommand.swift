@@ -3,7 +3,7 @@ internal import Holdfast
 internal import HoldfastAPI
 internal import JSON
 
-/// `lock --break`: takes a lock away from its holders, or an election from its leader.
+/// `lock --break`: takes a lock away from its holders, or an election from its winner.
 struct LockBreakCommand: ClientCommand {
     let name: String
 
@@ -49,7 +49,7 @@ struct LockBreakCommand: ClientCommand {
         return .done
     }
 
-    /// Those of the lock; the leader of the election only if the lock has none. It includes broken ones, so that a second run does not
+    /// The holders of the lock, or the winner of the election if the lock has none. Holders with a broken lease count, so that a second run does not
     /// go on to the election.
     private func holders(_ client: HoldfastClient, _ context: CommandContext) async throws -> [QueueEntry] {
         let queues = try await client.locks(named: name).queues
@@ -78,7 +78,7 @@ struct LockBreakCommand: ClientCommand {
                 try await client.breakLease(holder.lease)
             }
         } catch let error as HoldfastError where error.code == .staleToken || error.code == .notFound {
-            // The stale token may be one under which this command runs.
+            // The error may be about a token in HOLDFAST_FENCE, and not about the holder's. So check whether the holder is still there.
             let entries = try await client.locks(named: name).queues.flatMap(\.entries)
             guard !entries.contains(where: { $0.listed.token == token.number && $0.listed.held }) else { throw error }
             return nil

@@ -173,14 +173,14 @@ struct LockCommand: SupervisingCommand {
     private func work(_ hold: Hold, _ attempt: ProgramRunner.Attempt, _ context: CommandContext) async throws -> Int32 {
         let session = hold.session
         guard minimum > .zero else { return try await runProgram(hold, attempt, context) }
-        // Otherwise the period would pass without a run.
+        // Set the minimum time only if the program can start. Otherwise that time would pass without a run.
         try Supervisor(session, grace: nil).checkStart()
         do {
             for lock in hold.locks { try await session.keep(lock, for: minimum) }
             return try await runProgram(hold, attempt, context)
         } catch {
             guard !attempt.runner.hasStarted else { throw error }
-            // Another machine may be able to run it. Shared holders have one time together, which stays.
+            // The program has not started, so end the minimum time: another machine may be able to run it. Shared holders have one minimum time together, which stays.
             if mode == .shared {
                 attempt.runner.note("the minimum time of a shared lock stays: `holdfast lock --clear` ends it")
             }
@@ -236,7 +236,7 @@ struct LockCommand: SupervisingCommand {
 }
 
 extension CommandContext {
-    /// Prints the key that represents the lock or the leadership, as etcdctl does.
+    /// Prints the key that represents the lock or the won election, as etcdctl does.
     func showKey(_ key: Key, _ session: Session) async throws {
         let found: RangeResponse = try await session.client.ask(.kvRange, RangeRequest(key: key.bytes))
         try show(found, notation.lines(found.kvs), table: notation.table(found.kvs))

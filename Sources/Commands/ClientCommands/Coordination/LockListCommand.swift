@@ -8,7 +8,7 @@ internal import LinuxSystem
 struct LockListCommand: ClientCommand {
     let prefix: String
 
-    /// All pages as one.
+    /// Reads all pages, and joins them.
     private func listing(_ client: HoldfastClient) async throws -> LockListing {
         var all = LockListing()
         // In 0.3.0 the lock delay of an election belongs to a lock with another name.

@@ -29,7 +29,7 @@ struct LockQueue {
         entries = lock.entries.map { QueueEntry(listed: $0, isEtcd: lock.etcd) }
     }
 
-    /// Takes over the keys that wait in this queue.
+    /// Moves the entries of etcd's clients that wait in this queue from `keys` into it.
     fileprivate mutating func absorb(from keys: inout LockQueue) {
         let own = keys.entries.filter(\.listed.inherited)
         guard !own.isEmpty else { return }

@@ -42,7 +42,7 @@ enum ResponseJSON {
     private struct MemberReader: ~Copyable {
         private var reader: ProtobufReader
         private let fields: [FieldDescriptor]
-        /// That of the reader's field in `fields`; nil at the end.
+        /// The position of the reader's field in `fields`; nil at the end.
         private var place: Int?
 
         init(_ bytes: UnsafeRawBufferPointer, _ fields: [FieldDescriptor]) {
@@ -51,7 +51,7 @@ enum ResponseJSON {
             advance()
         }
 
-        /// That of the next member; nil at the end.
+        /// The name of the next member; nil at the end.
         var name: String? {
             guard let place else { return nil }
             guard let oneof = fields[place].oneof else { return fields[place].name }

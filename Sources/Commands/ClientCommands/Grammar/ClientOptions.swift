@@ -171,7 +171,7 @@ struct ClientOptions: Hashable, Sendable {
         let known = [Self.password.variable, Self.password.etcdctlVariable].compactMap {
             $0.flatMap { environment[$0] }
         }
-        // A further password follows its name. In a variable of its own it would also apply to a `--user` of the child.
+        // A password that is in no variable yet is passed as NAME:PASSWORD. In a variable of its own it would also apply to a `--user` of the child.
         let (isKnown, hasColon) = (known.first { !$0.isEmpty } == user?.password, user?.name.contains(":") == true)
         let name = user.map { isKnown && !hasColon ? $0.name : "\($0.name):\($0.password)" } ?? ""
         let password = isKnown || hasColon ? user?.password : nil

@@ -51,7 +51,7 @@ struct MemberDiscovery: Hashable, Sendable {
         let hasLogin = try [has(ClientOptions.user), has(ClientOptions.certificate)].contains(true)
         let asksForTLS = try line.value(of: ClientOptions.isPlain) == false
         requiresTLS = hasCA || skipsVerification || hasLogin || asksForTLS
-        // The system's CAs sign for anybody's host.
+        // Without --cacert an attacker's host may have a valid certificate from the system's CAs, so it must be for the domain.
         acceptsInsecure = !requiresTLS || hasCA
     }
 

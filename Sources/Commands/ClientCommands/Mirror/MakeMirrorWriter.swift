@@ -20,7 +20,7 @@ struct MakeMirrorWriter {
     /// The maximum size of a transaction, far below the size limit of requests. A single value may be larger.
     private static let transactionBytes = 512 << 10
 
-    /// That of the destination, which may lose the first of several transactions that have one position.
+    /// The cursor of the destination. It detects a restore that loses the first of several transactions with one position.
     let cursor = ReaderCursor()
     private(set) var position: MirrorPosition?
     private let copy: MakeMirrorCopy

@@ -1,7 +1,7 @@
 internal import Holdfast
 internal import JSON
 
-/// The group of `partition` commands, for work that is divided among the members of a group.
+/// The group of `partition` commands, for work that is divided among the workers of a group.
 enum PartitionCommands {
     static let group = CommandEntry(
         group: "partition", "divide work among the workers of a group",
@@ -30,7 +30,7 @@ enum PartitionCommands {
         ])
 }
 
-/// `partition members`: lists the members of a group.
+/// `partition members`: lists the workers of a group.
 struct PartitionMembersCommand: ClientCommand {
     static let entry = CommandEntry(
         "members", ["GROUP"], "list the workers of a group",
@@ -43,7 +43,7 @@ struct PartitionMembersCommand: ClientCommand {
         let (table, leases) = try await context.withClient {
             (try await $0.partitions(of: group).table(), try await $0.memberLeases(of: group))
         }
-        // A member may have left between the two reads.
+        // A worker may have left between the two reads.
         func lease(of member: PartitionMember) -> String? { leases[member.name].map { "\($0.lease)" } }
         var counts: [String: Int] = [:]
         for partition in 0..<table.count {

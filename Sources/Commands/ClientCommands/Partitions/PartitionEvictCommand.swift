@@ -4,7 +4,7 @@ internal import HoldfastAPI
 internal import JSON
 internal import Protobuf
 
-/// `partition evict`: takes its partitions away from a member that does not release them.
+/// `partition evict`: takes its partitions away from a worker that does not release them.
 struct PartitionEvictCommand: ClientCommand {
     static let entry = CommandEntry(
         "evict", ["GROUP", "WORKER"], "remove a worker that hangs, and move its partitions",
@@ -26,7 +26,7 @@ struct PartitionEvictCommand: ClientCommand {
                 _ = try await client.partitions(of: group).table()
                 throw CommandError("group \(group) has no member \(member).\nNothing was changed.")
             }
-            // A member that is away has stopped its work, and no process would confirm the break.
+            // A worker that is away has stopped its work, and no process would confirm the break.
             return found.isAway ? try await client.endLease(found.lease) : try await client.breakLease(found.lease)
         }
         try context.show(
@@ -42,7 +42,7 @@ struct PartitionEvictCommand: ClientCommand {
 }
 
 extension HoldfastClient {
-    /// The leases of a group's members, by their names.
+    /// The leases of a group's workers, by their names.
     func memberLeases(of group: String) async throws(HoldfastError) -> [String: (lease: LeaseID, isAway: Bool)] {
         var leases: [String: (lease: LeaseID, isAway: Bool)] = [:]
         for key in try await list(.prefix(Key("\0holdfast/partition/\(group)/member/"))).content {

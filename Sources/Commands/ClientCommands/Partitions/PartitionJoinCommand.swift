@@ -1,7 +1,7 @@
 internal import ChildPrograms
 internal import Holdfast
 
-/// `partition join`: runs a program for each partition that this member gets.
+/// `partition join`: runs a program for each partition that this worker gets.
 struct PartitionJoinCommand: SupervisingCommand {
     private static let zone = Flag("zone", .text("ZONE"), "availability zone of this worker")
     private static let weight = Flag(

@@ -1,6 +1,6 @@
 internal import Holdfast
 
-/// A chart of the load of a partition group: a bar for each member, followed by one column for each of its partitions, hottest first.
+/// A chart of the load of a partition group: a bar for each worker, followed by one column for each of its partitions, hottest first.
 ///
 ///     load: 300 in all; the hottest member has 140 % of its share
 ///
@@ -28,10 +28,10 @@ struct PartitionLoadText: Sendable {
     private var rows: [Row]
     private let loads: [Int: Double]
     private let hotKeys: [PartitionLoads.HotKey]
-    /// The share of a member with a weight of 1.
+    /// The share of a worker with a weight of 1.
     private let unit: Double
 
-    /// - Parameter closed: members that are cordoned or drained.
+    /// - Parameter closed: workers that are cordoned or drained.
     init(
         members: [PartitionMember], places: [PartitionAssignment], loads: [Int: Double],
         hotKeys: [PartitionLoads.HotKey] = [], closed: [String] = []

@@ -1,7 +1,7 @@
 internal import Holdfast
 internal import JSON
 
-/// `partition table`: draws the assignment of partitions to members.
+/// `partition table`: draws the assignment of partitions to workers.
 struct PartitionTableCommand: ClientCommand {
     private static let revision = Flag("rev", .number(in: 1...Int.max), "show the table as it was at this revision")
 

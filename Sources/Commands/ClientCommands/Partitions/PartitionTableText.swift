@@ -1,7 +1,7 @@
 internal import Arguments
 internal import Holdfast
 
-/// A chart of a partition group: the partitions of each member, the moves in progress, and how even the distribution is.
+/// A chart of a partition group: the partitions of each worker, the moves in progress, and how even the distribution is.
 ///
 ///     orders: 12 partitions, 3 members, even once 1 has moved
 ///
@@ -16,7 +16,7 @@ struct PartitionTableText: Sendable {
     private struct Row {
         var name: String
         var remark = ""
-        /// Nil for a member that gets no partitions.
+        /// Nil for a worker that gets no partitions.
         var weight: Int?
         var numbers: [Int] = []
         var leaving = 0
@@ -29,7 +29,7 @@ struct PartitionTableText: Sendable {
     /// The width of the longest bar, in characters.
     private static let barWidth = 32
     private static let columns = 100
-    /// The maximum number of lines for the partitions of one member. `-w table` prints all of them.
+    /// The maximum number of lines for the partitions of one worker. `-w table` prints all of them.
     private static let linesMax = 4
 
     private let title: String
@@ -81,7 +81,7 @@ struct PartitionTableText: Sendable {
             })
     }
 
-    /// Whether each member that accepts partitions will have less than one partition more or fewer than its share by weight, after all moves.
+    /// Whether each worker that accepts partitions will have less than one partition more or fewer than its share by weight, after all moves.
     private static func evenness(_ rows: [Row], _ count: Int, moving: Int) -> String {
         let receivers = rows.compactMap { row in row.weight.map { (row: row, weight: $0) } }
         let weight = receivers.reduce(0) { $0 + $1.weight }

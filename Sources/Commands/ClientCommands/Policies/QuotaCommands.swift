@@ -114,7 +114,7 @@ enum QuotaCommands {
         }
     }
 
-    /// For a typing error. The user may also be added later.
+    /// A remark if no user has this name, which may be a typing error. It is no error, because the user may be added later.
     private static func remark(onUser name: String, _ client: HoldfastClient) async -> String {
         let known: AuthUserListResponse? = try? await client.ask(.userList, AuthUserListRequest())
         return known?.users.contains(name) == false ? ", but no user has the name \(UsageError.quoted(name))" : ""

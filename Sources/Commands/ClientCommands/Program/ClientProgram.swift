@@ -55,7 +55,7 @@ public struct ClientProgram: Sendable {
             case .local(let command): return .ended(carryOut(command))
             case .run(let make, var line):
                 let command = try make(line)
-                // A variable is exported for all commands.
+                // A variable sets the format for all commands, so one that does not support it uses the default.
                 if !command.formats.contains(line.options.format),
                     line.flags[ClientOptions.format.name]?.isVariable == true
                 {

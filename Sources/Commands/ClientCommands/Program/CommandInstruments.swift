@@ -1,6 +1,6 @@
 /// What a simulation changes in the commands that copy a cluster. There are no flags for it.
 package struct CommandInstruments: Sendable {
-    /// Those of the commands that run in this task.
+    /// The instruments of the commands that run in this task.
     @TaskLocal package static var current = CommandInstruments()
 
     /// The size of the steps of `mirror start`; nil for the usual one.

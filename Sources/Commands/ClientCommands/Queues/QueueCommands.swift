@@ -121,7 +121,7 @@ private struct QueuePutCommand: ClientCommand {
         }
         return try await ChangeCommand("OK") { client in
             guard let requestID else { return try await client.queue(queue).put(value) }
-            // It takes two writes, and the second must not fail at a rate that allows one.
+            // A put with a request ID takes two writes. A quota of one write per second must not make the second fail.
             let limit = HoldfastClock().now + client.configuration.requestTimeout * 2
             try await HoldfastClient.waitingForRate(until: { .now >= limit }) {
                 try await client.queue(queue).put(value, id: requestID)

@@ -145,7 +145,7 @@ extension HoldfastClient {
         do throws(HoldfastError) {
             _ = try await changeRepeatably(.certificatesAccept, certificate.message)
         } catch {
-            // Neither an older cluster nor one without this user would reject it for its date.
+            // These errors do no harm: an older cluster, or one without this user, does not reject a certificate for its date.
             guard error.errorClass == .featureLevel || error.etcdError == .userNotFound else { throw error }
         }
     }

@@ -18,7 +18,7 @@ struct BackupSource {
 
     /// Behind a gateway or a load balancer each connection may reach another member, so an address is tried this often.
     static let connectionsMax = 3
-    /// Enough for an election.
+    /// Long enough for a Raft election.
     private static let proofTimeout = Duration.seconds(5)
 
     private static let corrupt = HoldfastError(
@@ -26,7 +26,7 @@ struct BackupSource {
         "this member has a CORRUPT alarm, so its data may be wrong; use another member, or --ignore-alarm")
 
     let address: String
-    /// Those of the command, with only this address.
+    /// The options of the command, with only this address.
     let options: ClientOptions
 
     /// The addresses of all endpoints, in their order. A name may resolve to several members, of which some are down.

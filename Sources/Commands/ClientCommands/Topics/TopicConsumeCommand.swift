@@ -166,7 +166,7 @@ struct TopicConsumeCommand: SupervisingCommand {
             } catch let error as HoldfastError where error.code == .offsetGone && !error.isOfOtherHistory {
                 let text = "\(ErrorText(error, changesData: false))"
                 let advice = "To continue with the oldest message: \(reset(consumer))"
-                // The other partitions go on, or they would be overtaken too.
+                // Only this partition waits. If the command ended, the other partitions would lose messages too.
                 guard let partition = share.partition?.number else { throw CommandError("\(text)\n\(advice)") }
                 runner.note("partition \(partition) waits: \(text). \(advice)")
                 try await share.pause(for: .seconds(retries.pause))

@@ -86,7 +86,7 @@ struct TopicSubscribeCommand: ClientCommand {
             var end: Int64?
             if case .consumer(let name) = start {
                 do throws(HoldfastError) { try await topic.storePosition(of: name) } catch {
-                    // Any other error that lasts comes again below.
+                    // Other errors are ignored here. If they last, the subscription below reports them.
                     if error.code == .failedPrecondition { throw error }
                 }
             }

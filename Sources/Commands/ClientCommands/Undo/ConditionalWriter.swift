@@ -48,7 +48,7 @@ struct ConditionalWriter {
         }
     }
 
-    /// At least 1.
+    /// The number of differences that fit into one transaction; at least 1.
     private static func fitting(_ differences: ArraySlice<RangeDifference>) -> Int {
         var bytes = 0
         let fitting = differences.prefix { difference in

@@ -24,7 +24,7 @@ struct NameImport {
         let entry: Entry
         /// Nil for a block, and for a claim that was not checked since the last change that concerns it.
         var check: UniqueNames.Check?
-        /// Those of the check.
+        /// The normalized forms that the check has returned.
         var forms: [Form] = []
     }
 
@@ -41,7 +41,7 @@ struct NameImport {
 
     private let names: UniqueNames
     private let isDryRun: Bool
-    /// Whether names get back in that were claimed before the present rules. It needs the permission to change those.
+    /// Whether to restore names that the present rules would reject, because they were claimed earlier. That needs the permission to change the rules.
     private var restores: Bool
     /// The rows that were read, and have no result yet.
     private var waiting: [Row] = []

@@ -10,7 +10,7 @@ extension ProtectedResource {
         guard let own = granted(wanted[0]), let whole = formerItems(own.kind) else { return [] }
         let inParts = parts(of: whole).reversed().compactMap(granted)
         guard inParts.isEmpty else { return inParts }
-        // Beside the range of the items it was granted for another reason.
+        // If the role also has the range of the items, the wide range was granted for another reason, and stays.
         let hasItems = granted(wanted[1]) != nil || granted(parts(of: wanted[1])[0]) != nil
         return !hasItems && granted(whole)?.kind == own.kind ? [whole] : []
     }
@@ -28,7 +28,7 @@ extension ProtectedResource {
         var steps: [Permission] = []
         for (index, whole) in wanted.enumerated().dropFirst() {
             let parts = parts(of: whole)
-            // Of a grant that has stopped halfway the first part is there, and of a revocation too.
+            // After an interrupted grant or revocation the role has the first part, because that is granted first and revoked last.
             let kinds = own.map { [$0[index].kind] + (access == nil ? [] : [whole.kind]) } ?? []
             let isWhole = granted(parts[0]) == nil && granted(whole).map { kinds.contains($0.kind) } ?? true
             steps += isWhole ? [whole] : access == nil ? parts.reversed() : parts

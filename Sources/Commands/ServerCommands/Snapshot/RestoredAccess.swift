@@ -25,7 +25,7 @@ package struct RestoredAccess {
         }
         for end in later {
             let known = limited ?? moment
-            // Without `--allow-no-auth`, no wish turns authentication off.
+            // Only `--allow-no-auth` turns authentication off; `--restore-access` alone does not.
             let keeps = keepsUsers || (undoesChanges && !end.isEnabled)
             limited = (keeps ? known.withRevocations(of: end) : known.limited(by: end)) ?? limited
         }

@@ -10,7 +10,7 @@ public struct BrowserAccess {
     public enum Target {
         /// The JSON API, probes and metrics.
         case api
-        /// For these two, `*` in `--cors` does not count: etcd's configurations often have it, and do not mean them.
+        /// `*` in `--cors` does not allow these two. Configurations for etcd often have it, and were written only for the JSON API.
         case webSocket, page
     }
 
@@ -43,7 +43,7 @@ public struct BrowserAccess {
         return AllowedHosts.rejection(ofHost: host, wayOut: "name http://HOST:PORT of this address in its --cors")
     }
 
-    /// Whether no stranger's DNS server can make this name lead to the member.
+    /// Whether the name is safe from DNS rebinding: no attacker's DNS server can make it lead to the member.
     private func isOwn(_ host: String) -> Bool {
         // A browser always names a host.
         guard !host.isEmpty else { return true }

@@ -22,7 +22,7 @@ struct BenchKubernetesCommand: CheckingCommand {
             time: try line.value(of: time) ?? .seconds(30))
     }
 
-    /// Two puts each: etcd allows 128 in a transaction.
+    /// Each node takes two puts, and etcd allows 128 in a transaction.
     private static let nodesOfTransaction = 50
     /// The minimum timeout, because a single request deletes all keys.
     private static let timeoutMin = Duration.seconds(30)
