@@ -98,6 +98,21 @@ extension ServedCommands {
             }
         }
 
+        @Test(arguments: [([], 100), (["--batch", "7"], 7), (["--batch", "1000"], 150)] as [([String], Int32)])
+        func `the program of a feed gets a backlog in batches of the given size`(flags: [String], size: Int32)
+            async throws
+        {
+            try await TestServer.run { server in
+                try await server.withClient { client in
+                    let feed = client.changeFeed("f", of: "a")
+                    try await feed.commit(try await feed.snapshot())
+                    for _ in 0..<150 { try await client.put("a", "") }
+                }
+                let arguments = ["feed", "follow", "f", "a"] + flags + ["--", "sh", "-c", "exit $(wc -l)"]
+                #expect(await TestShell(endpoint: server.endpoint).run(arguments).code == size)
+            }
+        }
+
         @Test func `a program that fails ends a feed with its code, and the feed keeps its position`()
             async throws
         {

@@ -55,6 +55,10 @@ private struct FeedListCommand: ClientCommand {
 
 /// `feed follow`: gives each batch of changes to a program, and commits it when the program has succeeded.
 private struct FeedFollowCommand: SupervisingCommand {
+    private static let batch = Flag(
+        "batch", .number(in: 1...10_000),
+        "give each run up to N changes, or all of one larger revision (default: \(FeedChanges.eventsMax))")
+
     static let entry = CommandEntry(
         "follow", ["NAME"] + KeySelection.words, child: .perhaps, "run a program for each batch of changes",
         details: """
@@ -71,9 +75,8 @@ private struct FeedFollowCommand: SupervisingCommand {
             Of several processes with the same NAME one runs the program, and the others wait to take over. The command waits through outages.
             """,
         flags: [
-            KeySelection.prefix, KeySelection.fromKey, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,
-            SupervisedProgram.daemonsFlag,
-            SupervisedProgram.finishFlag,
+            KeySelection.prefix, KeySelection.fromKey, batch, SupervisedProgram.timeToLiveFlag,
+            SupervisedProgram.graceFlag, SupervisedProgram.daemonsFlag, SupervisedProgram.finishFlag,
         ],
         examples: [.init("feed follow search documents/ --prefix -- ./index.py", "keep a search index up to date")]
     ) { line throws(UsageError) in try FeedFollowCommand(line) }
@@ -81,6 +84,7 @@ private struct FeedFollowCommand: SupervisingCommand {
     private let name: String
     private let range: KeyRange
     private let program: SupervisedProgram
+    private let batchMax: Int
 
     var formats: [OutputFormat] { [.simple] }
 
@@ -88,6 +92,7 @@ private struct FeedFollowCommand: SupervisingCommand {
         (name, range, program) = (
             line.words[0], try KeySelection(line, at: 1).range, try SupervisedProgram(worker: line)
         )
+        batchMax = try line.value(of: Self.batch) ?? FeedChanges.eventsMax
         guard !name.isEmpty else { throw line.problem("NAME is empty") }
     }
 
@@ -115,7 +120,7 @@ private struct FeedFollowCommand: SupervisingCommand {
             ]
             try await runner.runToCompletion(in: session, variables: variables, input: lines.bytes)
         }
-        try await feed.followAlone(commitsWhenCancelled: true) { keys in
+        try await feed.followAlone(commitsWhenCancelled: true, batchMax: batchMax) { keys in
             try await run("reset", at: keys.revision, [])
             for try await page in keys {
                 try await run("snapshot", at: keys.revision, page.map { .put($0, previous: nil) })

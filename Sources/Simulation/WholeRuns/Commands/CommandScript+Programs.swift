@@ -35,11 +35,11 @@ extension CommandScript {
 
     /// The program takes the snapshot, and fails at the first changes. The position must stay before them.
     func followFeed() async throws {
-        let flag = worker.pickFlags(["--prefix"], ["--from-key"])
+        let (flag, batch) = (worker.pickFlags(["--prefix"], ["--from-key"]), worker.pickFlags([], ["--batch=1"]))
         let prefix = "\(CommandWorkload.lastKeys)\(name)/"
         let range: MVCC.KeyRange = flag == ["--prefix"] ? .prefix(Array(prefix.utf8)) : .from(Array(prefix.utf8))
         for key in [prefix + "a", prefix + "b", prefix.dropLast() + "x"] { try await worker.client.put(key, "1") }
-        let runs = try await supervise(["feed", "follow", name, prefix] + flag, code: 7) {
+        let runs = try await supervise(["feed", "follow", name, prefix] + flag + batch, code: 7) {
             $0["FEED_STEP"] == "changes" ? 7 : 0
         } meanwhile: { programs in
             try await programs.wait { !$0.isEmpty }
@@ -72,6 +72,9 @@ extension CommandScript {
         require(
             !events.isEmpty && Self.has(events, last.input),
             "`feed follow` is at \(position ?? 0) after its program has failed with \(last.input)")
+        require(
+            batch.isEmpty || changes.first?.current.modified == changes.last?.current.modified,
+            "`feed follow --batch 1` gives its program several revisions: \(last.input)")
         try await change(["feed", "delete", name])
         try await worker.client.delete(.prefix(prefix))
     }

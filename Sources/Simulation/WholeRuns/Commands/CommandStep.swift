@@ -141,7 +141,7 @@ struct CommandStep: Sendable {
         script(3, "queue put --request-id; queue work --attempts --retry-delay --limit --own-ids") {
             try await $0.workOnQueue()
         },
-        script(3, "feed follow --prefix --from-key") { try await $0.followFeed() },
+        script(3, "feed follow --prefix --from-key --batch") { try await $0.followFeed() },
         script(2, "feed verify") { try await $0.verifyFeed() },
         script(3, "topic consume --batch --group --partitions --key-field --key-optional") {
             try await $0.consumeTopic()

@@ -91,7 +91,7 @@ def start_feed(feed: str) -> str:
 @set_up
 def feed_keys(name: str, count: int) -> list[str]:
     """Returns feeds that have begun before the keys were written, and so get those as changes."""
-    feeds = [start_feed(fresh()) for _ in range(4 * settings.turns)] if name == "holdfast" else []
+    feeds = [start_feed(fresh()) for _ in range(5 * settings.turns)] if name == "holdfast" else []
     fill(name, "feed/", count)
     return feeds
 
@@ -136,10 +136,10 @@ def feeds_and_copies() -> Iterator[Comparison]:
     read = named("get", each(ETCD_LIBRARIES, "prefix", "feed/", count, seconds=0))
     read["cli@etcd get -w json"] = etcdctl("get", "feed/", "--prefix", "-w", "json")
 
-    def follow(side: str, operation: str) -> Figures:
+    def follow(side: str, operation: str, *flags: object) -> Figures:
         feed = feed_keys("holdfast", count).pop() if operation == "feed-changes" else fresh()
         if side == "cli@holdfast":
-            return command("holdfast", "feed", "follow", feed, "feed/", "--prefix", "--", "cat", lines=count)
+            return command("holdfast", "feed", "follow", feed, "feed/", "--prefix", *flags, "--", "cat", lines=count)
         return library(side, operation, feed, count)
 
     replay = each(without("kazoo"), "watch-replay", "feed/", count)
@@ -148,6 +148,8 @@ def feeds_and_copies() -> Iterator[Comparison]:
     for part, peers in [("changes", watch), ("snapshot", read)]:
         works = {side: partial(follow, side, f"feed-{part}") for side in [*LIBRARIES, "cli@holdfast"]}
         yield standard(f"follow a feed, {part}", size, works | peers, **options)
+    works = {"cli@holdfast": partial(follow, "cli@holdfast", "feed-changes", "--batch", 10_000)}
+    yield standard("`feed follow --batch 10000`, changes", size, works | watch, **options)
 
     floor, get = "floor: two reads of the keys", holdfast("get", "feed/", "--prefix", "-w", "json")
     for feature, prepare, verify in [
