@@ -33,7 +33,7 @@ DEBUG = [*TESTS, "--explicit-target-dependency-import-check", "error",
          "-Xswiftc", "-Xfrontend", "-Xswiftc", "-gline-tables-only"]
 SHARED = ["env", *(f"{name}={value}" for name, value in os.environ.items() if name == "HOLDFAST_SHARED")]
 FULL_SIZE = [*SHARED, "HOLDFAST_RUNS=240", "HOLDFAST_RAFT_SEEDS=0..<120"]
-PAGES = ["README.md", *sorted(str(page.relative_to(ROOT)) for page in ROOT.glob("Sources/Manual/*/*.md"))]
+PAGES = ["README.md", *sorted(str(page.relative_to(ROOT)) for page in ROOT.glob("Sources/Manual/*/**/*.md"))]
 
 PARTS = [
     # The gate has no part that needs `chaos`, and builds `simulate` later, beside the tests.

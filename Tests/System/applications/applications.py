@@ -245,7 +245,7 @@ def check_takeover(lab, first, second, seed):
 def test_faults_and_takeover(lab):
     seconds, seed = int(os.environ.get("APPLICATIONS_SECONDS", "12")), os.environ.get("APPLICATIONS_SEED", "1")
     with open("index.py", "w", encoding="utf-8") as file:
-        file.write(example(f"{ROOT}/Sources/Manual/tasks/feeds.md", "python", "sqlite3"))
+        file.write(example(f"{ROOT}/Sources/Manual/tasks/coordinate/feeds.md", "python", "sqlite3"))
     timing = ["--heartbeat-interval", "50", "--election-timeout", "500", "--connection-threads", "1"]
     first = lab.cluster(name="first", flags=[*timing, "--auto-compaction-mode", "revision", "--auto-compaction-retention", "1000"]).start()
     second = lab.cluster(name="second", flags=timing).start()

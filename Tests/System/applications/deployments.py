@@ -11,12 +11,13 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from harness import ROOT, Lab, Process, attempt, expect, run, wait_until
+from harness import Lab, Process, attempt, expect, run, wait_until
+from harness.examples import task_page
 from harness.postgres import postgres
 
 
 def blocks(page: str, language: str) -> list[str]:
-    text = (ROOT / "Sources/Manual/tasks" / page).read_text(encoding="utf-8")
+    text = task_page(page).read_text(encoding="utf-8")
     return re.findall(rf"^```{language}\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
 
 

@@ -8,18 +8,17 @@ from pathlib import Path
 
 from holdfast_client import Client
 
-from harness import ROOT, Endpoint, Lab, Process, attempt, expect, programs, run, skip, wait_until
-from harness.examples import example
+from harness import Endpoint, Lab, Process, attempt, expect, programs, run, skip, wait_until
+from harness.examples import example, task_page
 from harness.namespaces import Network, private_hosts, private_network
 
-PAGES = ROOT / "Sources/Manual/tasks"
 NAME, PROBE_PORT = "store.example", 2381
 # Long enough for a slow machine. The locks outlast it only if their renewals pass the balancer.
 TTL_SECONDS = 20
 
 
 def block(containing: str, page: str = "one-address.md") -> str:
-    return str(example(PAGES / page, "text", containing))
+    return str(example(task_page(page), "text", containing))
 
 
 def as_operator(text: str) -> str:

@@ -49,7 +49,7 @@ def is_free(file: str) -> bool:
 
 def test_bug_of_the_manual_is_found(lab: Lab) -> None:
     """The part `manual` runs the corrected program. A pause may miss the moment, so there are three attempts."""
-    commands = example(ROOT / "Sources/Manual/tasks/chaos.md", "sh", "cat >invoices.py")
+    commands = example(ROOT / "Sources/Manual/tasks/develop/chaos.md", "sh", "cat >invoices.py")
     script = re.sub("^chaos ", f"{shlex.quote(CHAOS)} ", commands, flags=re.MULTILINE)
 
     def is_found() -> bool:

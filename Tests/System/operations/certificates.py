@@ -94,7 +94,7 @@ def test_later_runs(lab: Lab) -> None:
     grant = attempt(lab.holdfast, "cert", "issue", "stage", "ann", "--grant=a/", "--cacert=both.crt")
     expect("--grant changes no cluster that only trusts the CA", "this cluster's operator" in grant.stderr)
     shutil.copy("prod/operator/user.crt", "prod/leaked.crt")
-    recipe = example(ROOT / "Sources/Manual/tasks/leaked-key.md", "text", "--replace-ca 1")
+    recipe = example(ROOT / "Sources/Manual/tasks/operate/leaked-key.md", "text", "--replace-ca 1")
     run("bash", "-ec", f'holdfast() {{ "$0" "$@"; }}\n{recipe}', lab.holdfast)
     expect("after the replacement of the CAs only new certificates count",
            [verifies("../members/m1/client-ca", file, "sslclient") for file in ["leaked", "operator/user"]],

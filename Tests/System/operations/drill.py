@@ -12,9 +12,9 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from harness import ROOT, Cluster, Lab, Member, attempt, expect, rejection, run, skip, wait_until
+from harness import Cluster, Lab, Member, attempt, expect, rejection, run, skip, wait_until
 from harness.certificates import Authority
-from harness.examples import example
+from harness.examples import example, task_page
 from harness.namespaces import private_network
 
 SITES = {"first": "10.0.0", "second": "10.1.0"}
@@ -25,7 +25,7 @@ VARIABLES = {"HOLDFAST_CACERT": "ca.crt", "HOLDFAST_USER": "root", "HOLDFAST_PAS
 
 def commands(lab: Lab, page: str, containing: str, member: Member | None = None) -> Iterator[list[str]]:
     """The commands of an example. They are printed for m1, and adapted to `member`."""
-    text: str = example(f"{ROOT}/Sources/Manual/tasks/{page}", "text", containing)  # type: ignore[no-untyped-call]
+    text: str = example(task_page(page), "text", containing)  # type: ignore[no-untyped-call]
     if member:
         text = text.replace("/var/lib/holdfast", str(member.directory)).replace("--name m1", f"--name {member.name}")
         text = text.replace("peer-urls https://10.0.0.1:2380", f"peer-urls {member.peer_url}")

@@ -13,7 +13,7 @@ from harness.examples import example
 from harness.ports import free_port
 
 MARKER = "a marker that must stay secret"
-PAGE = ROOT / "Sources/Manual/tasks/backup-bucket.md"
+PAGE = ROOT / "Sources/Manual/tasks/recover/backup-bucket.md"
 SCHEDULE = ["--backup-directory", "backups", "--backup-interval", "8760h", "--backup-log-interval", "1s"]
 COPY = '#!/bin/sh\ncp --parents "$1" store\n'
 

@@ -13,7 +13,7 @@ from harness import ROOT, Lab, attempt, expect, free_port, run, wait_until
 from harness.examples import example
 from harness.processes import Process
 
-PAGE = ROOT / "Sources/Manual/tasks/leaked-key.md"
+PAGE = ROOT / "Sources/Manual/tasks/operate/leaked-key.md"
 OPERATOR = "prod/operator"
 # It ends at its first error.
 APPLICATION = 'while [ ! -e done ]; do "$0" put other/key 1 --timeout 60s || exit; sleep 0.1; done'

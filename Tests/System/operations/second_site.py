@@ -159,7 +159,7 @@ def test_planted_difference_in_a_mirror(lab: Lab) -> None:
 def test_planted_difference_in_the_index_of_the_manual(lab: Lab) -> None:
     member = lab.member().start()
     for name, word in [("index.py", "fts5"), ("list.py", "order by key")]:
-        Path(name).write_text(example(f"{ROOT}/Sources/Manual/tasks/feeds.md", "python", word), encoding="utf-8")
+        Path(name).write_text(example(f"{ROOT}/Sources/Manual/tasks/coordinate/feeds.md", "python", word), encoding="utf-8")
     options = ["--endpoints", member.url, *TIMEOUT, "--"]
 
     def verify(*program: str) -> tuple[int, list[str]]:

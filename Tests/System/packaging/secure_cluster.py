@@ -10,10 +10,9 @@ import shutil
 from pathlib import Path
 
 from harness import ROOT, Lab, attempt, expect, run, skip, wait_until
-from harness.examples import example
+from harness.examples import example, task_page
 from harness.namespaces import Network, private_hosts, private_network
 
-PAGES = ROOT / "Sources/Manual/tasks"
 UNIT = "/usr/lib/systemd/system/holdfast.service"
 # rsync calls it as `ssh -l root HOST COMMAND`.
 SSH = """#!/bin/sh
@@ -68,7 +67,7 @@ def shell(text: str, user: str | None = "operator") -> str:
 
 
 def block(containing: str, page: str = "setup.md") -> str:
-    return str(example(PAGES / page, "text", containing))
+    return str(example(task_page(page), "text", containing))
 
 
 def is_healthy() -> bool:

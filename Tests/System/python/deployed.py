@@ -14,7 +14,7 @@ from holdfast_client import Client, Settings
 from harness import ROOT, Lab, expect, free_port, run, wait_until
 
 PACKAGE = "Sources/Client/Python"
-TESTS_PAGE = "Sources/Manual/tasks/python-tests.md"
+TESTS_PAGE = "Sources/Manual/tasks/python/python-tests.md"
 # With these two, programs that have the default TTL keep their locks on a machine that stalls.
 LONG_LEASES = "--lease-min-ttl=200s"
 SLOW_CLOCK = """
@@ -260,7 +260,7 @@ def test_fixtures(lab: Lab) -> None:
 def run_examples(lab: Lab, python: str, environment: dict[str, str]) -> None:
     member = lab.member(LONG_LEASES).start()
     # The examples of the page about tests run in `test_fixtures`.
-    pages = sorted(set(ROOT.glob("Sources/Manual/*/python*.md")) - {ROOT / TESTS_PAGE})
+    pages = sorted(set(ROOT.glob("Sources/Manual/**/python*.md")) - {ROOT / TESTS_PAGE})
     for page in ["README.md", *(page.relative_to(ROOT) for page in pages)]:
         blocks = re.findall(
             r"^```python\n(.*?)^```$", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL | re.MULTILINE

@@ -1,4 +1,4 @@
-# Sources/Manual/tasks/kubernetes.md explains how to install, resize, back up and restore a cluster.
+# Sources/Manual/tasks/set-up/kubernetes.md explains how to install, resize, back up and restore a cluster.
 
 image:
   # No public registry has the image. Push it to yours, and set its name here.

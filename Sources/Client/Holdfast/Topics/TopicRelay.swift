@@ -5,7 +5,7 @@ internal import HoldfastAPI
 /// Makes each message of a topic take effect exactly once in another cluster. Get it with ``Topic/relay(to:named:)``.
 ///
 /// Its position is the key `holdfast/relays/NAME` of the destination, which changes in the same transaction as the effects.
-/// So any number of processes may run the same relay. The manual has [an example and the limits](../../../Manual/tasks/relay.md).
+/// So any number of processes may run the same relay. The manual has [an example and the limits](../../../Manual/tasks/coordinate/relay.md).
 public struct TopicRelay: Sendable {
     package static let keyPrefix = "holdfast/relays/"
 

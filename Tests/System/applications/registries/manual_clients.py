@@ -9,7 +9,7 @@ from harness.examples import example
 from harness.programs import GO_PACKAGES, ROOT, go_environment
 from kit import api
 
-PAGE = ROOT / "Sources/Manual/tasks/call-api.md"
+PAGE = ROOT / "Sources/Manual/tasks/coordinate/call-api.md"
 
 
 def output(*command, **options):

@@ -1,4 +1,4 @@
-"""Moves a Kubernetes API server to Holdfast and back as in Sources/Manual/tasks/migrate.md, while a client creates objects. Prints what that interrupts."""
+"""Moves a Kubernetes API server to Holdfast and back as in Sources/Manual/tasks/move/migrate.md, while a client creates objects. Prints what that interrupts."""
 
 import json
 import threading
