@@ -1,4 +1,4 @@
-"""An account service. Sources/Manual/explanations/account-service.md explains it, and AccountService/main.swift is the same in Swift."""
+"""An account service, as in AccountService/main.swift. Sources/Manual/explanations/account-service.md explains it."""
 
 import contextlib
 import logging

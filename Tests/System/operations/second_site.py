@@ -12,9 +12,9 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from harness import ALL_KEYS, ROOT, Lab, Member, Process, attempt, encode, expect, programs, rejection, run, wait_until
+from harness import ALL_KEYS, Lab, Member, Process, attempt, encode, expect, programs, rejection, run, wait_until
 from harness.certificates import Authority
-from harness.examples import example
+from harness.examples import example, task_page
 from harness.ports import free_port
 
 TIMEOUT = ["--timeout", "60s"]
@@ -159,7 +159,7 @@ def test_planted_difference_in_a_mirror(lab: Lab) -> None:
 def test_planted_difference_in_the_index_of_the_manual(lab: Lab) -> None:
     member = lab.member().start()
     for name, word in [("index.py", "fts5"), ("list.py", "order by key")]:
-        Path(name).write_text(example(f"{ROOT}/Sources/Manual/tasks/coordinate/feeds.md", "python", word), encoding="utf-8")
+        Path(name).write_text(example(task_page("feeds.md"), "python", word), encoding="utf-8")
     options = ["--endpoints", member.url, *TIMEOUT, "--"]
 
     def verify(*program: str) -> tuple[int, list[str]]:

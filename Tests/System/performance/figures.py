@@ -1,4 +1,4 @@
-"""Measures the figures of Sources/Manual/reference/performance.md that are not of `breadth`, and writes them into its tables.
+"""Measures the figures of the manual's performance.md that are not of `breadth`, and writes them into its tables.
 
 It needs an idle machine.
 """

@@ -10,7 +10,8 @@ from turns import Row, client_of, system_of
 from harness import ROOT, Failure
 from harness.pages import replace_sections
 
-SUMMARY_PAGE, TABLE_PAGE = ROOT / "Sources/Manual/reference/performance.md", ROOT / "Sources/Manual/reference/performance-table.md"
+SUMMARY_PAGE = ROOT / "Sources/Manual/reference/performance.md"
+TABLE_PAGE = ROOT / "Sources/Manual/reference/performance-table.md"
 PEERS = {"kazoo@zk": "kazoo", "aetcd@etcd": "aetcd", "cli@etcd": "etcdctl", "go@etcd": "Go on etcd",
          "json@etcd": "JSON on etcd", "raw@etcd": "etcd", "swift@etcd": "etcd", "raw@zk": "ZooKeeper"}
 
