@@ -20,7 +20,9 @@ def fill(member: Member, count: int) -> int:
 
 
 def delete(member: Member) -> int:
-    return int(member.call("kv/deleterange", key=encode("orders/"), range_end=encode("orders0"))["header"]["revision"])
+    """With the command, which retries: on a slow machine a large deletion can lead to a Raft election."""
+    flags = ["--endpoints", member.cluster.endpoints, "--timeout", "60s", "-w", "json"]
+    return int(json.loads(run(member.cluster.lab.holdfast, "del", "orders/", "--prefix", *flags))["header"]["revision"])
 
 
 def summary(*command: Word) -> dict[str, int]:
