@@ -105,6 +105,8 @@ PARTS = [
                           "backups": [], "erasure": [], "files": [], "clients": [], "positions": [],
                           "relays": []}.items()),
     Part("promises-released", tests("promises/released.py"), after=[*RELEASE, "released-build"]),
+    Part("upgrade-steps", tests("promises/upgrade_steps/suite.py"), after=[*RELEASE, "released-build"], minutes=40,
+         needs=["etcd", "etcdctl", "curl", "openssl", "ip", "python-oldest"]),
     Part("command-line", tests("promises/command_line.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
     Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),

@@ -1,0 +1,48 @@
+"""The rows of the changelog that have no program here. Each key is a part of a row's first column."""
+
+UPGRADE = "System/operations/upgrade.py"
+
+# The file below Tests, and the text with which the test begins.
+IN_OTHER_TESTS = {
+    "runs 0.2.0 or older": (UPGRADE, "def test_older_peer_gets_a_message("),
+    "runs 0.3.0 below feature level 6": (UPGRADE, "def test_from_681333c0_at_level_5("),
+    "a Helm release": ("System/packaging/helm/run", '*"set insecure=true"*'),
+    "the alerts of 0.3.0": ("System/operations/monitoring.py", "def test_alerts_and_dashboard("),
+    "texts of `check`": (UPGRADE, "def test_dead_member_is_removed_below_the_floor("),
+    "from the package": ("System/packaging/secure_cluster.py", "def test_page("),
+    "`upgrade finish` with another release": (UPGRADE, "def test_from_681333c0("),
+    "`holdfast gateway`": ("Member/ServerTests/Forwarding/ForwardingTests.swift", '"--trusted-ca-file=/ca"'),
+    "from a member with a CORRUPT alarm": ("System/etcd/files/check.py", "def corrupt_alarm("),
+    "you run a mirror": (UPGRADE, "def test_positions_from_level_5_continue("),
+    "you run `make-mirror`": ("System/promises/released.py", "def test_make_mirror_continues_at_the_rev("),
+    "to exit at an outage": ("System/promises/make_mirror.py", "def test_waits_through_an_outage("),
+    "an etcd has the topics": ("System/promises/copies.py", "def test_migrate_after_return_to_etcd("),
+    "reaches a cluster below": (UPGRADE, "def test_copies_reject_a_cluster_below_level_6("),
+    "you run relays": ("System/promises/released.py", "def test_relay_continues_at_the_position("),
+    "you use `--discovery-srv`": ("Commands/ClientCommandsTests/AsAskedTests.swift", "func `DNS cannot turn TLS off`("),
+    "while you rebuild": ("System/python/restores.py", "def test_standby_at_a_rebuilt_site("),
+    "endpoints of separate clusters": ("System/python/restores.py", "def test_endpoints_of_separate_clusters("),
+    "`after=listing.revision`": ("System/python/cursors.py", "def test_mutations("),
+    "`Condition.unchanged`": ("System/python/cursors.py", "def test_transactions("),
+    "`cluster demo`": ("System/operations/cluster.py", "def test_demo("),
+}
+
+SWIFT = "it needs a build of the Swift library of 0.3.0, and of a program for each side"
+TOOLS = "of 0.3.0 only `holdfast` is built"
+
+NOT_RUN = {
+    "sized the store": "it changes an upper limit, at which no program fails",
+    "more than 256 partitions": "the read would have to win a race with the leader's next entry",
+    "below `\\0holdfast/`": "the read would have to win a race with the leader's next entries",
+    "while they change quickly": "the history would have to be compacted between two pages of one command",
+    "`CONFIG_PROC_CHILDREN`": "it needs another kernel",
+    "deprecated names": SWIFT,
+    "`WorkQueue.take()`": SWIFT,
+    "`sessionExpired`": SWIFT,
+    "a topic's limit with nil": SWIFT,
+    "permission for the feed's lock": SWIFT,
+    "a cache is saved": SWIFT,
+    "the trait `Zoo`": TOOLS,
+    "`simulate leases`": TOOLS,
+    "runs of `chaos`": TOOLS,
+}
