@@ -18,6 +18,10 @@ IN_OTHER_PARTS = {
     "serves no clients below feature level": ("operations/upgrade.py", "test_dead_member_is_removed_below_the_floor"),
     "no common protocol version": ("operations/upgrade.py", "test_older_peer_gets_a_message"),
     "the write was applied at revision": ("faults/memory.py", "test_ranges_in_a_write"),
+    "the handover of partition": ("operations/web.py", "test_stuck_work"),
+    "stuck: … has not advanced …": ("operations/web.py", "test_stuck_work"),
+    "its lease is broken, but runs out only in": ("operations/web.py", "test_stuck_work"),
+    "stuck: deadlock: …": ("promises/locks.py", "test_deadlock"),
 }
 
 WITHOUT_TEST = {
@@ -31,6 +35,8 @@ WITHOUT_TEST = {
     "an initial member started with different data":
         "the cluster ID depends on the restored data, so it is `a different cluster`; see test_one_member_not_restored",
     "/readyz fails: etcdserver: no leader": "the read of a probe waits for a leader, and so times out",
+    "lock … has been held by …": "it is a note about work that may be healthy; StallTests checks its text",
+    "No process is known to run it": "it is a note about work that may be healthy; StallTests checks its text",
 }
 
 
