@@ -6,6 +6,7 @@ PYTHON_SEEDS  ten programs run for each (15)
 import asyncio
 import contextlib
 import contextvars
+import functools
 import os
 import queue
 import random
@@ -45,7 +46,6 @@ class Record:
     hold: Hold | None
     leave: Callable[[], object]
     entered_at: int
-    is_of_task: bool
     left_at: int = 0
     was_lost: bool = False
 
@@ -81,7 +81,7 @@ class Program:
         threads = mock.Mock(enumerate=lambda: list(self.began_at), current_thread=lambda: self.actor.caller.thread)
         with mock.patch.multiple(_scopes, threading=threads, current_caller=lambda: self.actor.caller,
                                  _is_first_context=lambda: self.actor.has_first_context):
-            steps = [self.enter, self.leave, self.leave, self.lose, self.start, self.end, self.write, self.to_thread]
+            steps = [self.enter, self.leave, self.leave, self.lose, self.start, self.end, self.write, self.in_copy]
             try:
                 for self.time in range(1, 120):
                     self.actor = self.chance.choice(self.actors)
@@ -107,7 +107,7 @@ class Program:
         def leave() -> object:
             return run_blocking(inside.__aexit__(None, None, None)) if hold else block.__exit__(None, None, None)
 
-        self.records.append(Record(hold, leave, self.time, self.actor.caller.task is not None))
+        self.records.append(Record(hold, leave, self.time))
         self.actor.own.append(self.records[-1])
 
     def leave(self) -> None:
@@ -138,10 +138,11 @@ class Program:
             if self.actor.caller.task is None:
                 del self.began_at[self.actor.caller.thread]
 
-    def to_thread(self) -> None:
+    def in_copy(self) -> None:
+        """Another thread writes in a copy of a task's context, as with `asyncio.to_thread`."""
         task, threads = self.actor, list(self.began_at)[1:]
         if task.caller.task is not None and threads:
-            around = [one for one in task.around + task.own if one.is_of_task or not one.left_at or one.was_lost]
+            around = task.around + task.own
             self.actor = Actor(Caller(self.chance.choice(threads), None), contextvars.copy_context(), [], around)
             self.actor.context.run(self.write)
 
@@ -225,7 +226,9 @@ def test_threads(lab: Lab) -> None:
     with ThreadPoolExecutor(1) as early, ThreadPoolExecutor(1) as late:
         with holdfast.lock("job", ttl=TTL):
             expect("a thread writes in a block", error_in(early), None)
+            copied = functools.partial(contextvars.copy_context().run, holdfast.put)
         expect("and after its release", error_in(early), None)
+        expect("but not in a copy of the block's context", error_in(early, copied), LockLost)
         with lost_unnoticed(member, holdfast):
             expect("the cluster rejects the writes of all threads", [error_in(early), error_in(late)], [LockLost] * 2)
             expect("but not those of another client", error_in(late, connect(member).put), None)

@@ -1,8 +1,8 @@
 """Decides which tokens a write carries. It is pure: `_scopes` passes in the threads and tasks.
 
 Code inside a block sends that block's tokens. Code that has no block sends those of all blocks that its client has
-open. A block that has ended still counts for the tasks that it has started, and, if it was lost, for the threads that
-began during it.
+open. A block that has ended still counts for the copies of its context, such as those of the tasks that it has started,
+and, if it was lost, for the threads that began during it.
 """
 
 from collections.abc import Callable, Container, Iterable, Sequence
@@ -40,13 +40,8 @@ class Block(Generic[_Hold]):
         """
         if self._tasks_at_end is not None:
             return caller != self.entered_by and caller.task in self._tasks_at_end
-        if caller.thread is self.entered_by.thread:
-            return True
         # Since Python 3.14 a thread may inherit a context. A pool's thread would keep it for all later jobs.
-        if is_first_context():
-            return False
-        # The thread of `asyncio.to_thread` works for a task.
-        return not self.is_released or self.entered_by.task is not None
+        return caller.thread is self.entered_by.thread or not is_first_context()
 
 
 class OpenBlocks(Generic[_Hold]):

@@ -208,11 +208,6 @@ PYTHON = [
          lock.lost.wait()
          ThreadPoolExecutor().submit(go_on).exception()
          assert Client().get("key") is None, "written without the lock" """), "written without the lock"),
-    Step("a copy of the context", python("""
-         with holdfast.lock("job") as lock:
-             context = contextvars.copy_context()
-         ThreadPoolExecutor().submit(context.run, holdfast{+.under(lock)+}.put, "key", "stale").exception()
-         assert holdfast.get("key") is None, "written without the lock" """), "written without the lock"),
     Step("Python 3.10", "[-PYTHON=$PYTHON_3_10-] " + python("""
          async def work(holdfast, cleans_up):
              async with holdfast.lock("job"):
