@@ -239,6 +239,41 @@ def test_threads(lab: Lab) -> None:
             expect("unless it is given that", error_in(late, holdfast.under(lock).put), None)
 
 
+def test_interrupted_block(lab: Lab) -> None:
+    holdfast = connect(lab.member().start())
+    for interruption in [KeyboardInterrupt, SystemExit]:
+        with ThreadPoolExecutor(1) as pool:
+            with contextlib.suppress(interruption), holdfast.lock("job", ttl=TTL):
+                pool.submit(holdfast.put, "key", "first").result()
+                raise interruption
+            with holdfast.lock("job", ttl=TTL, wait=0):
+                error = pool.submit(holdfast.put, "key", "late").exception()
+            expect(f"after {interruption.__name__} the block's thread cannot write", type(error), LockLost)
+            expect("but the thread that had the block can", holdfast.compare_and_set("key", "first", ""))
+
+
+def test_tokens_for_other_processes(lab: Lab) -> None:
+    member = lab.member().start()
+    holdfast = connect(member)
+
+    def code_of_child(lock: Hold) -> int:
+        if not (child := os.fork()):
+            try:
+                holdfast.under(lock).put("key", "forked")
+                os._exit(0)
+            except BaseException as error:
+                os._exit(1 if isinstance(error, LockLost) else 2)
+        return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+
+    with holdfast.locks(["a", "b"], ttl=TTL) as lock:
+        other = connect(member, fences=[lock.fence])
+        expect("a client takes the fence of several locks", other.put("key", "other") > 0)
+        expect("a forked child writes under the lock", code_of_child(lock), 0)
+    expect("but not after its release", code_of_child(lock), 1)
+    with raises("nor does the client", LockLost):
+        other.put("key", "late")
+
+
 def test_pool_of_a_task(lab: Lab) -> None:
     member, may_write = lab.member().start(), threading.Event()
     holdfast = connect(member)

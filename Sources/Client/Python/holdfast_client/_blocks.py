@@ -2,7 +2,7 @@
 
 Code inside a block sends that block's tokens. Code that has no block sends those of all blocks that its client has
 open. A block that has ended still counts for the copies of its context, such as those of the tasks that it has started,
-and, if it was lost, for the threads that began during it.
+and, if it was lost or interrupted, for the threads that began during it.
 """
 
 from collections.abc import Callable, Container, Iterable, Sequence
@@ -24,6 +24,8 @@ class Block(Generic[_Hold]):
         self.hold, self.entered_by = hold, entered_by
         #: `is_released` means that it has ended without a loss.
         self.has_ended, self.is_released = False, False
+        #: Ctrl-C or `sys.exit` has ended it, which also ends its wait for its threads.
+        self.is_interrupted = False
         self._tasks_at_end: Container[object] | None = None
 
     def end(self, caller: Caller, is_lost: bool, tasks: Callable[[], Container[object]]) -> None:

@@ -142,6 +142,11 @@ class Hold:
     def _was_valid_at_exit(self) -> bool:
         return bool((self._block and self._block.is_released) or (self._shared_release and self._shared_release[0]))
 
+    @property
+    def _is_finished(self) -> bool:
+        """Whether its block has ended in order, so that the threads that go on no longer work for it."""
+        return self._was_valid_at_exit and not (self._block and self._block.is_interrupted)
+
     def _has_work(self) -> bool:
         return any(self._cluster.runtime.now() < until for until in list(self._work.values()))
 

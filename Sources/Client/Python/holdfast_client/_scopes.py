@@ -161,8 +161,8 @@ class Sessions:
             return self._blocks.of(threading.current_thread())
 
     def _is_free_of(self, hold: Hold) -> bool:
-        """Whether its block has ended without a loss, and this code does not depend on it beyond the block."""
-        return hold._was_valid_at_exit and hold not in self._holds()
+        """Whether its block has ended in order, and this code does not depend on it beyond the block."""
+        return hold._is_finished and hold not in self._holds()
 
     def _check(self, *others: Hold) -> Check:
         return self._check_needed([*others, *self._holds()])
@@ -195,7 +195,9 @@ class Sessions:
     async def _write_call(self, path: str, message: JSON, *others: Hold) -> Call:
         """Another cluster does not know a token, so only the deadline of its lock applies there."""
         # The child of a fork does not see the renewals of its parent, so only the cluster checks such a token.
-        check = self._check(*(hold for hold in others if not hold._is_inherited))
+        unseen = [*others, *(hold for hold in self._bound if hold.fence and hold._cluster is self._cluster)]
+        holds = [hold for hold in [*others, *self._holds()] if not (hold._is_inherited and hold in unseen)]
+        check = self._check_needed(holds)
         own = [
             fence
             for hold in dict.fromkeys([*self._holds(), *others])
@@ -227,7 +229,7 @@ class Sessions:
     ) -> JSON:
         """A retry has fewer tokens, and none of a block that began after the write. So the retries end."""
         while True:
-            needed = (hold for hold in others if not hold._was_valid_at_exit)
+            needed = (hold for hold in others if not hold._is_finished)
             chosen = one_of_each_group(needed, lambda hold: hold._group, lambda hold: bool(hold._reason))
             holds = [*self._holds(), *chosen]
             try:
@@ -305,8 +307,9 @@ class Sessions:
                 # The cancellation may have interrupted a write.
                 loss.outcome = Outcome.UNKNOWN
                 raise loss from None
-        except SystemExit as error:
-            if not error.code and not hold._is_inherited:
+        except (KeyboardInterrupt, SystemExit) as error:
+            block.is_interrupted = not hold._is_inherited
+            if isinstance(error, SystemExit) and not error.code and not hold._is_inherited:
                 hold.check()
             raise
         except GeneratorExit as error:
@@ -330,11 +333,11 @@ class Sessions:
         """The child of a fork that leaves its parent's block is past it, whatever happens to the lock."""
         with _CLIENTS.lock:
             _leave(block, is_lost=not hold.valid and not hold._is_inherited)
-            if hold.fence and block.is_released:
+            if hold.fence and hold._is_finished:
                 self._blocks.release(hold)
             elif hold.fence:
                 self._blocks.lose(hold, threading.enumerate())
-            if hold._shared_release and block.is_released and not hold._is_inherited:
+            if hold._shared_release and hold._is_finished and not hold._is_inherited:
                 hold._shared_release[0] = 1
 
     async def _persist(self, what: str, check: Check, path: str, message: JSON, is_write: bool = False) -> JSON:

@@ -91,9 +91,9 @@ class Configuration:
             self.password = password if settings.password is None else settings.password
         if self.user and not self.password:
             raise ValueError(f"missing password of {self.user}: set HOLDFAST_PASSWORD")
-        self.fences = tuple(
-            environment.get("HOLDFAST_FENCE", "").split() if settings.fences is None else settings.fences
-        )
+        fences = environment.get("HOLDFAST_FENCE", "").split() if settings.fences is None else settings.fences
+        # The `fence` of several locks has a token for each.
+        self.fences = tuple(token for fence in fences for token in fence.split(" "))
         for fence in self.fences:
             if not re.fullmatch(r"\w+/[!-~]*=\d+", fence, re.ASCII):
                 raise ValueError(f"{fence!r} is no fencing token: use one such as held/jobs=42")
