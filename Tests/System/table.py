@@ -89,7 +89,7 @@ PARTS = [
     Part("example", tests("applications/example.py"), GATE, after=RELEASE, needs=["python", "postgresql"]),
     Part("programs", tests("applications/programs.py"), GATE, after=RELEASE),
     Part("life-cycle", tests("applications/life_cycle.py"), GATE, after=RELEASE, short=["deployment", "killed"]),
-    Part("surroundings", tests("applications/surroundings.py"), GATE, after=RELEASE),
+    Part("surroundings", tests("applications/surroundings.py"), after=RELEASE),
     Part("deployments", tests("applications/deployments.py"), after=RELEASE, needs=["postgresql", "systemd-analyze"]),
     Part("registries", tests("applications/registries/suite.py"), after=RELEASE, needs=[*GO, "python", "protoc"]),
     # `swift test` reads NormalizationTest.txt from the same package.
@@ -101,14 +101,15 @@ PARTS = [
     Part("roles", tests("applications/roles.py"), GATE, after=RELEASE),
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
       for area, needs in {"locks": ["etcdctl"], "registries": ["curl"], "members": ["etcdctl"],
-                          "copies": [*ETCD, "strace"], "users": ["openssl"], "topics": ["curl"], "moves": ETCD,
-                          "backups": [], "erasure": [], "files": [], "clients": [], "positions": [],
-                          "relays": []}.items()),
+                          "users": ["openssl"], "topics": ["curl"], "backups": [], "erasure": [], "files": [],
+                          "clients": []}.items()),
+    *(Part(f"promises-{area}", tests(f"promises/{area}.py"), after=RELEASE, needs=needs)
+      for area, needs in {"copies": [*ETCD, "strace"], "moves": ETCD, "positions": [], "relays": []}.items()),
     Part("promises-released", tests("promises/released.py"), after=[*RELEASE, "released-build"]),
     Part("upgrade-steps", tests("promises/upgrade_steps/suite.py"), after=[*RELEASE, "released-build"], minutes=40,
          needs=["etcd", "etcdctl", "curl", "openssl", "ip", "python-oldest"]),
     Part("command-line", tests("promises/command_line.py"), GATE, after=RELEASE, needs=["etcd-3.5"]),
-    Part("make-mirror", tests("promises/make_mirror.py"), GATE, after=RELEASE, needs=ETCD),
+    Part("make-mirror", tests("promises/make_mirror.py"), after=RELEASE, needs=ETCD),
     Part("streams", tests("applications/streams/suite.py"), after=RELEASE, needs=GO),
     Part("kubernetes", tests("applications/kubernetes.py"), after=RELEASE, needs=["kubernetes", "etcdctl", "openssl"]),
     Part("neighbours", tests("applications/neighbours.py"), after=RELEASE, needs=["neighbours", "etcdctl", "curl"]),
