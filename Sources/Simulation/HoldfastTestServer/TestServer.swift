@@ -42,7 +42,10 @@ public final class TestServer: Sendable {
     ) async throws -> Result {
         let server = try await aside { try TestServer() }
         do {
-            let result = try await SessionTime.$current.withValue(server.time) { try await body(server) }
+            // The server does not know the tokens of a lock under which the tests run.
+            let result = try await HoldfastClient.Configuration.$replacedEnvironment.withValue([:]) {
+                try await SessionTime.$current.withValue(server.time) { try await body(server) }
+            }
             try await aside { server.stop() }
             return result
         } catch {

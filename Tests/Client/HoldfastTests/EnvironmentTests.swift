@@ -34,6 +34,21 @@ import TimeTestKit
         #expect(error?.code == .invalidArgument && error?.message.contains(named) == true)
     }
 
+    @Test func `a client with only endpoints carries the token of the parent process`() async throws {
+        try await TestServer.run { server in
+            let token = try await server.withClient { try await $0.withLock("job") { $0.token } }
+            try await Configuration.$replacedEnvironment.withValue(["HOLDFAST_FENCE": "\(token)"]) {
+                let error = try await server.withClient { client in
+                    try await failure { try await client.put("k", "late") }
+                }
+                #expect(error?.code == .staleToken && error?.message.contains("HOLDFAST_FENCE") == true)
+                var other = try Configuration.forTests(server.endpoint)
+                other.fencingTokens = []
+                try await HoldfastClient.connected(with: other) { _ = try await $0.put("k", "free") }
+            }
+        }
+    }
+
     @Test func `writes carry the token of the parent process`() async throws {
         try await TestServer.run { server in
             try await server.withClient { parent in

@@ -11,6 +11,8 @@ internal import ChaosCore
 @main
 enum ChaosProgram {
     nonisolated static func main() {
+        // Its cluster does not know the tokens of a lock under which this program runs.
+        unsetenv("HOLDFAST_FENCE")
         let arguments = ProgramEnvironment.arguments
         do throws(CommandError) {
             exit(try run(try ChaosCommand(arguments)))

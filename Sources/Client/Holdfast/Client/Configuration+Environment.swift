@@ -2,12 +2,19 @@ internal import Arguments
 internal import LinuxSystem
 
 extension HoldfastClient.Configuration {
+    /// Replaces the environment of this process for the configurations that this task creates.
+    @TaskLocal package static var replacedEnvironment: [String: String]?
+
+    /// A simulated cluster does not know the tokens of a lock under which the process runs.
+    static var environment: [String: String] {
+        replacedEnvironment ?? (CurrentSimulation.system == nil ? ProgramEnvironment.read() : [:])
+    }
+
     /// Creates a configuration from the environment variables of `holdfast`. Without `HOLDFAST_ENDPOINTS` the endpoint
     /// is `127.0.0.1:2379`.
     ///
     /// It reads the variables for the endpoints, the timeout, the user and TLS, and etcdctl's variables where
-    /// Holdfast's are not set. All writes of the client carry the fencing tokens in `HOLDFAST_FENCE`, so a program that
-    /// runs under `holdfast lock` is fenced.
+    /// Holdfast's are not set. Like every configuration, it has the ``fencingTokens`` in `HOLDFAST_FENCE`.
     ///
     /// - Parameter variables: used in place of the environment of this process.
     /// - Throws: ``HoldfastError`` with the name of a variable that is not valid.
@@ -17,7 +24,8 @@ extension HoldfastClient.Configuration {
         if try variables.value("INSECURE_TRANSPORT", .switch) == false {
             endpoints = endpoints.map { $0.contains("://") ? $0 : "https://\($0)" }
         }
-        var configuration = try Self(endpoints: endpoints)
+        var configuration = try Self(
+            endpoints: endpoints, fencingTokens: FencingToken.all(inEnvironment: variables.all))
         if let timeout = try variables.value("TIMEOUT", or: "COMMAND_TIMEOUT", .duration) {
             configuration.requestTimeout = timeout
         }
@@ -32,7 +40,6 @@ extension HoldfastClient.Configuration {
             }
             configuration.user = user
         }
-        configuration.fencingTokens = try FencingToken.all(inEnvironment: variables.all)
         return configuration
     }
 

@@ -31,7 +31,10 @@ extension HoldfastClient {
         public var user: User?
 
         /// Tokens that all writes of the client carry, as with ``withFencingTokens(_:isolation:_:)``.
-        public var fencingTokens: [FencingToken] = []
+        ///
+        /// The default is the tokens in `HOLDFAST_FENCE`, so a program that runs under `holdfast lock` is fenced. Only
+        /// the cluster that has issued a token accepts it: assign `[]` for a client of another cluster.
+        public var fencingTokens: [FencingToken]
 
         public var tls = TLSSettings()
         public var hooks = Hooks()
@@ -57,8 +60,13 @@ extension HoldfastClient {
         }
 
         /// - Parameter endpoints: `host:port`, with or without `http://` or `https://`; or a Unix socket, as `unix://path`, with TLS `unixs://path`.
-        /// - Throws: ``HoldfastError`` if an endpoint is not valid.
+        /// - Throws: ``HoldfastError`` if an endpoint or `HOLDFAST_FENCE` is not valid.
         public init(endpoints: [String]) throws(HoldfastError) {
+            try self.init(endpoints: endpoints, fencingTokens: FencingToken.all(inEnvironment: Self.environment))
+        }
+
+        /// Reads no environment variable.
+        package init(endpoints: [String], fencingTokens: [FencingToken]) throws(HoldfastError) {
             guard !endpoints.isEmpty else {
                 throw Self.problem("missing endpoint: use host:port, such as 127.0.0.1:2379")
             }
@@ -91,6 +99,7 @@ extension HoldfastClient {
             }
             self.endpoints = known
             self.schemes = schemes
+            self.fencingTokens = fencingTokens
         }
 
         /// Whether to use TLS for this endpoint. If another one has `https`, an endpoint without a scheme uses TLS too:

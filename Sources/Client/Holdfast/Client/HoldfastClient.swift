@@ -153,7 +153,12 @@ extension HoldfastClient {
         (request.fields, request.attemptFor) = (fields, attemptFor)
         request.grants = grants
         if guarded == nil { request.grants = grants.addingItemTokens() }
-        var response = try await send(request, id: id, isFinal: isFinal, first: first)
+        var response: CallResponse
+        do throws(HoldfastError) {
+            response = try await send(request, id: id, isFinal: isFinal, first: first)
+        } catch {
+            throw explainingConfiguredTokens(error)
+        }
         if response.isShortened { response.message = try await withoutPrefix.completing(response, of: request) }
         guard guarded != nil else { return removingPrefix(from: try decode(response)) }
         return removingPrefix(from: try (decode(response) as TxnResponse).guardedResponse())

@@ -7,6 +7,10 @@ internal import Synchronization
 struct FencingContext: Sendable {
     @TaskLocal static var current = FencingContext()
 
+    /// For work in two clusters, of which only one knows a token. It also omits the tokens of the configurations.
+    static let unfenced = FencingContext(omitsConfiguration: true)
+
+    fileprivate let omitsConfiguration: Bool
     var sessions: [SessionClock] = []
     private var grants: [Grant] = []
     private var items: [QueueItem] = []
@@ -25,6 +29,8 @@ struct FencingContext: Sendable {
     private final class CommitTokens: Sendable {
         let byConsumer = Mutex<[[String]: Int64]>([:])
     }
+
+    init(omitsConfiguration: Bool = false) { self.omitsConfiguration = omitsConfiguration }
 
     /// The items of queues that this code has not completed yet.
     var openItems: [QueueItem] { items.filter { !$0.isComplete } }
@@ -118,7 +124,21 @@ struct FencingContext: Sendable {
 extension HoldfastClient {
     /// What the writes of this task carry: its own tokens, and those of the configuration.
     var fencingContext: FencingContext {
-        runtime.configuration.fencingTokens.flatMap(\.parts).reduce(.current) { $0.adding($1) }
+        let own = FencingContext.current
+        guard !own.omitsConfiguration else { return own }
+        // A program may also pass the tokens of `HOLDFAST_FENCE` to `withFencingTokens`.
+        return runtime.configuration.fencingTokens.flatMap(\.parts).reduce(own) {
+            $0.tokens.contains($1) ? $0 : $0.adding($1)
+        }
+    }
+
+    /// A program may not know that its writes carry tokens from the environment.
+    func explainingConfiguredTokens(_ error: HoldfastError) -> HoldfastError {
+        guard error.code == .staleToken, !configuration.fencingTokens.isEmpty else { return error }
+        var error = error
+        error.message +=
+            " (Writes carry the `fencingTokens` of the configuration, by default those in \(FencingToken.variable). A client of another cluster needs `[]` there.)"
+        return error
     }
 
     /// Rejects a wait that could not end, because the waiting code holds the resource itself.

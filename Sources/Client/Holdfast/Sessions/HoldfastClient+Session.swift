@@ -70,7 +70,7 @@ extension HoldfastClient {
     ) async throws -> Success {
         guard await staleTokenError() != nil else { return try await body() }
         if let error = await other.staleTokenError() { throw error }
-        return try await FencingContext.$current.withValue(FencingContext()) { try await body() }
+        return try await FencingContext.$current.withValue(.unfenced) { try await body() }
     }
 
     /// Runs `body` in a session. Starts again with a new one when that or something it holds is lost, or the cluster is unavailable.

@@ -53,7 +53,7 @@ extension TopicRelay {
             reported.position.withLock { $0 = known }
             return nil
         }
-        try await FencingContext.$current.withValue(FencingContext()) {
+        try await FencingContext.$current.withValue(.unfenced) {
             do {
                 try await stored.follow(as: "relay \(name)", regularly: updateGauge) {
                     reported.position.withLock { $0 = nil }

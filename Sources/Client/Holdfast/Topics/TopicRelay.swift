@@ -84,7 +84,7 @@ public struct TopicRelay: Sendable {
     package func reset(to start: Topic.Start?, into target: String?) async throws -> Int64 {
         // The caller's tokens belong to one of the two clusters, so they are stale only if both reject them.
         if await destination.staleTokenError() != nil, let error = await topic.client.staleTokenError() { throw error }
-        return try await FencingContext.$current.withValue(FencingContext()) {
+        return try await FencingContext.$current.withValue(.unfenced) {
             try await requireCurrentClusters()
             return try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key), into: target)

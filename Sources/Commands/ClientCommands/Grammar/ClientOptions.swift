@@ -111,7 +111,7 @@ struct ClientOptions: Hashable, Sendable {
             endpoints = endpoints.map { $0.contains("://") ? $0 : "https://\($0)" }
         }
         do throws(HoldfastError) {
-            _ = try HoldfastClient.Configuration(endpoints: endpoints)
+            _ = try HoldfastClient.Configuration(endpoints: endpoints, fencingTokens: [])
         } catch {
             throw line.problem(error.message)
         }
@@ -189,7 +189,8 @@ struct ClientOptions: Hashable, Sendable {
 
     var configuration: HoldfastClient.Configuration {
         get throws(HoldfastError) {
-            var configuration = try HoldfastClient.Configuration(endpoints: endpoints)
+            // The task of a command has the tokens, because some commands omit them for a second cluster.
+            var configuration = try HoldfastClient.Configuration(endpoints: endpoints, fencingTokens: [])
             configuration.requestTimeout = timeout
             configuration.waitsForMembers = false
             configuration.clusterRole = clusterRole

@@ -34,7 +34,7 @@ struct DestinationCluster: Sendable {
             self.endpoints = endpoints.map { $0.contains("://") ? $0 : "https://\($0)" }
         }
         do throws(HoldfastError) {
-            _ = try HoldfastClient.Configuration(endpoints: self.endpoints)
+            _ = try HoldfastClient.Configuration(endpoints: self.endpoints, fencingTokens: [])
         } catch {
             throw line.problem(error.message)
         }

@@ -68,6 +68,24 @@ import TimeTestKit
         }
     }
 
+    @Test func `a relay in a program under a lock of its source copies`() async throws {
+        try await withTestServer { parent in
+            try await parent.topic("t").configure()
+            try await parent.topic("t").publish("a", "b")
+            try await TestServer.run { second in
+                try await parent.withLock("job", timeToLive: .seconds(600)) { lock in
+                    var configuration = try HoldfastClient.Configuration.forTests(second.endpoint)
+                    configuration.fencingTokens = [lock.token]
+                    try await HoldfastClient.connected(with: configuration) { destination in
+                        let relay = parent.topic("t").relay(to: destination)
+                        try await relay.reset(to: .oldest)
+                        try await during({ try await relay.copy() }) { try await relay.wait(for: 2) }
+                    }
+                }
+            }
+        }
+    }
+
     @Test func `a relay does not continue with the same offsets of another cluster`() async throws {
         try await withClusters { source, destination in
             try await withTestServer { other in

@@ -41,6 +41,7 @@ NOT_RUN = {
     "`sessionExpired`": SWIFT,
     "a topic's limit with nil": SWIFT,
     "permission for the feed's lock": SWIFT,
+    "a Swift program under": SWIFT,
     "a cache is saved": SWIFT,
     "the trait `Zoo`": TOOLS,
     "`simulate leases`": TOOLS,
