@@ -25,13 +25,17 @@ public final class TLSContext {
         fileprivate var key: CredentialText?
     }
 
+    /// How long a program that starts should wait for the second file of a renewal.
+    public static let renewalTimeout = Duration.seconds(2)
+
+    /// - Parameter timeout: a renewal replaces the key and the certificate one after the other. If they do not match,
+    ///   the thread blocks for at most this time until the files change, and loads them again.
     /// - Throws: ``TLSError`` with the file that is missing or invalid; also if the system has no OpenSSL.
-    public init(_ options: TLSOptions) throws(TLSError) {
+    public init(_ options: TLSOptions, awaitingRenewal timeout: Duration = .zero) throws(TLSError) {
         try TLSError.requireLibrary()
         self.options = options
         try options.selfSigned?.makeIfMissing()
-        stamps = try Self.stamps(of: options.files)
-        (raw, loaded) = try Self.make(options)
+        (stamps, (raw, loaded)) = try Self.load(options, awaitingRenewal: timeout)
     }
 
     deinit { copenssl_context_free(raw) }
@@ -111,6 +115,25 @@ public final class TLSContext {
     // MARK: Loading
 
     @_optimize(none)
+    private static func load(_ options: TLSOptions, awaitingRenewal timeout: Duration) throws(TLSError) -> (
+        [FileStamp], (OpaquePointer, Loaded)
+    ) {
+        let pause = Duration.milliseconds(10)
+        var (found, left) = (try stamps(of: options.files), timeout)
+        while true {
+            do throws(TLSError) { return (found, try make(options)) } catch {
+                let tried = found
+                // A pipe cannot be read again.
+                repeat {
+                    guard error.isOtherKey, left > .zero else { throw error }
+                    Clocks.sleep(pause)
+                    (found, left) = (try stamps(of: options.files), left - pause)
+                } while found == tried || found.contains(where: \.isEmpty)
+            }
+        }
+    }
+
+    @_optimize(none)
     private static func stamps(of files: [String]) throws(TLSError) -> [FileStamp] {
         var stamps: [FileStamp] = []
         for file in files {
@@ -186,9 +209,11 @@ public final class TLSContext {
         switch copenssl_context_identify(raw, chain.bytes, chain.bytes.count, secret.bytes, secret.bytes.count) {
         case 1: return
         case Int32(COPENSSL_OTHER_KEY):
-            throw TLSError(
+            var error = TLSError(
                 "the key \(key) does not belong to the first certificate of \(certificate): the file must begin with the member's own certificate, before those of its CAs"
             )
+            error.isOtherKey = true
+            throw error
         case Int32(COPENSSL_BAD_KEY): throw TLSError("\(key): \(TLSError.last())")
         default: throw TLSError("\(certificate): \(TLSError.last())")
         }

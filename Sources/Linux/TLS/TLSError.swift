@@ -3,6 +3,8 @@ internal import COpenSSL
 /// TLS is not available, or a TLS handshake or session failed.
 public struct TLSError: Error, Hashable, Sendable, CustomStringConvertible {
     public let description: String
+    /// Whether a key does not belong to its certificate.
+    var isOtherKey = false
 
     public init(_ description: String) { self.description = description }
 

@@ -1,10 +1,12 @@
 """Passwords, certificates and limits: none gives more than the operator meant."""
 
+import os
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
+from unittest import mock
 
 from holdfast_client import Client, LockLost, Settings
 from shell import Shell
@@ -88,6 +90,34 @@ def test_certificates(lab: Lab) -> None:
     sh(f"{holdfast} --cert nested.crt --key nested.key put a b")
     sh.fails(f"{holdfast} --cert nested.crt --key nested.key user list", "permission denied")
     sh.fails(f"{holdfast} --cert revoked.crt --key revoked.key put a b --timeout 2s", "no member can be reached")
+
+
+def test_start_during_a_renewal(lab: Lab) -> None:
+    """The key is a pipe at first, so that the renewal comes exactly between the reads of the two files."""
+    authority = Authority(lab.folder, "ca")
+    server = authority.issue("server")
+    flags = ["--cert-file", server.file, "--key-file", server.key, "--trusted-ca-file", authority.file]
+    sh = Shell(lab.cluster(1, flags=flags, tls=authority.client_context(server)).start()[0])
+    sh.variables |= {"HOLDFAST_ENDPOINTS": sh.member.url, "HOLDFAST_CACERT": str(authority.file),
+                     "HOLDFAST_CERT": "user.crt", "HOLDFAST_CERT_KEY": "user.key"}
+    old, new = authority.issue("user"), authority.issue("new", "user")
+    sh.fails(f"HOLDFAST_CERT_KEY={new.key} holdfast put a b --timeout 10s", "does not belong")
+    old.key.unlink()
+    os.mkfifo(old.key)
+    command = sh.start("command", "holdfast put a b")
+    with old.key.open("w") as pipe:
+        pipe.write(new.key.read_text())
+        new.key.rename(old.key)
+        new.file.rename(old.file)
+    expect("a command reads the files again", command.exit_code(), 0)
+
+    authority.issue("new", "user").key.rename(old.key)
+    settings = Settings(sh.member.url, 60, cacert=str(authority.file), cert=str(old.file), cert_key=str(old.key))
+    with suppress(ValueError), Client(settings):
+        raise AssertionError("Python has accepted a key of another certificate")
+    clock = mock.Mock(monotonic=lambda: 0, sleep=lambda _: new.file.rename(old.file))
+    with mock.patch("holdfast_client._settings.time", clock), Client(settings) as client:
+        expect("Python waits for the second file", client.put("a", "c") > 0)
 
 
 def test_advice_spares_shared_roles(lab: Lab) -> None:

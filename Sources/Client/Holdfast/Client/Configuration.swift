@@ -116,6 +116,9 @@ extension HoldfastClient {
                 ?? place[..<(place.lastIndex(of: ":") ?? place.endIndex)].filter { !"[]".contains($0) }
         }
 
+        /// Shorter than a request, so that the request fails with the error about the files.
+        var renewalTimeout: Duration { min(TLSContext.renewalTimeout, requestTimeout / 2) }
+
         private static let socketScheme = "unix://"
 
         package static func socketPath(of endpoint: String) -> String? {

@@ -18,7 +18,7 @@ extension Engine {
             var security = configuration.tls.options
             security.offersHTTP2 = false
             do throws(TLSError) {
-                let context = try TLSContext(security)
+                let context = try TLSContext(security, awaitingRenewal: configuration.renewalTimeout)
                 let name = configuration.certificateName(of: endpoint)
                 options.makeSession = { context.connect(to: name) }
             } catch {

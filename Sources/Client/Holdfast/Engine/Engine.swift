@@ -54,7 +54,9 @@ final class Engine {
         self.configuration = configuration
         do throws(TLSError) {
             let isWanted = configuration.endpoints.contains(where: configuration.isSecure)
-            tls = isWanted ? try TLSContext(configuration.tls.options) : nil
+            tls =
+                isWanted
+                ? try TLSContext(configuration.tls.options, awaitingRenewal: configuration.renewalTimeout) : nil
         } catch {
             throw HoldfastError(.invalidArgument, .notApplied, "TLS cannot be used: \(error)")
         }

@@ -3,6 +3,7 @@
 import contextlib
 import os
 import re
+import time
 import urllib.parse
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -13,6 +14,7 @@ if TYPE_CHECKING:
 
 _UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
 _ETCDCTL_NAMES = {"TIMEOUT": "COMMAND_TIMEOUT", "CERT_KEY": "KEY"}
+_RENEWAL_SECONDS = 2
 
 
 class Certificates:
@@ -20,8 +22,26 @@ class Certificates:
 
     def __init__(self, authorities: str, certificate: str, key: str, skips_verification: bool) -> None:
         self._files, self._skips_verification = (authorities, certificate, key), skips_verification
-        self._loaded = self._stamps()
-        self._context = _tls(*self._files, skips_verification)
+        self._loaded, until = self._stamps(), time.monotonic() + _RENEWAL_SECONDS
+        while True:
+            try:
+                self._context = _tls(*self._files, skips_verification)
+                return
+            except ValueError as error:
+                # A renewal replaces the key and the certificate one after the other.
+                if getattr(error.__cause__, "reason", "") != "KEY_VALUES_MISMATCH" or not self._await_change(until):
+                    raise
+
+    def _await_change(self, until: float) -> bool:
+        # A pipe cannot be read again.
+        while all(map(os.path.isfile, filter(None, self._files))):
+            if (stamps := self._stamps()) != self._loaded:
+                self._loaded = stamps
+                return True
+            if time.monotonic() >= until:
+                break
+            time.sleep(0.01)
+        return False
 
     def _stamps(self) -> list[tuple[int, int]]:
         with contextlib.suppress(OSError):

@@ -9,6 +9,9 @@ public struct FileStamp: Hashable, Sendable {
     /// The last change of the contents or the metadata, since 1970.
     private let nanoseconds: UInt64
 
+    /// Also true for a pipe.
+    public var isEmpty: Bool { bytes == 0 }
+
     /// Reads the stamp of the file at `path`; follows symbolic links.
     public init(of path: String) throws(SystemError) {
         var stamp = clinux_stamp()

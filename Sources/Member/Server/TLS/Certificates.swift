@@ -40,7 +40,7 @@ final class Certificates {
     private static func context(_ options: TLSOptions?, _ whom: String) throws(StartError) -> TLSContext? {
         guard let options else { return nil }
         do throws(TLSError) {
-            return try TLSContext(options)
+            return try TLSContext(options, awaitingRenewal: TLSContext.renewalTimeout)
         } catch {
             throw StartError("cannot use the certificates for \(whom): \(error)", code: 1)
         }
