@@ -94,8 +94,14 @@ class Users:
 def test_prefixes(lab: Lab) -> None:
     users = Users(lab, "unique configure mail2", "unique configure main")
     for kind, uses in USES.items():
-        users.root(f"role grant-permission app readwrite --{kind} mail --prefix")
-        expect("role get names it", users.root("role get app").count(f"\t{kind}s with prefix mail\n"), 2)
+        grants, title = [f"readwrite --{kind} mail --prefix"], f"{kind}s"
+        if kind == "queue":
+            done = attempt(*users.holdfast, "root:secret", "role", "grant-permission", "app", *grants[0].split())
+            expect("no key is granted unasked", (done.returncode, users.app("get mailbox").returncode), (2, 1))
+            grants, title = re.findall("`(readwrite .*?)`", done.stderr), "keys and queues"
+        for grant in grants:
+            users.root(f"role grant-permission app {grant}")
+        expect("role get names it", users.root("role get app").count(f"\t{title} with prefix mail\n"), 2)
         for words in uses:
             codes = [users.app(words.replace("NAME", name)).returncode for name in ["mail2", "main"]]
             expect(f"{words}: only for names with the prefix", codes, [0, 1])
@@ -185,10 +191,8 @@ def test_shared_ranges(lab: Lab) -> None:
     """The permission for a resource takes nothing from a role that has some of its keys for another reason."""
     users = Users(lab)
     for (first, second), access, other in itertools.product([
-        ("app/ --prefix", "--queue app/ --prefix"),
         ("mail/ --prefix", "--queue mail"),
         ("--topic events", "--topic events/ --prefix"),
-        ("--queue post/ --prefix", "--queue post"),
         ("holdfast/feeds/search", "--feed search"),
     ], ACCESSES, ACCESSES):
         users.root(f"role grant-permission app {access} {first}")

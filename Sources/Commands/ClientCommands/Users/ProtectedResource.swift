@@ -1,5 +1,6 @@
 internal import EtcdAPI
 internal import Holdfast
+internal import LinuxSystem
 
 /// A topic, lock or other named thing, and the key ranges that a role needs in order to use it.
 struct ProtectedResource: Hashable, Sendable {
@@ -38,7 +39,17 @@ struct ProtectedResource: Hashable, Sendable {
     func description(_ notation: ByteNotation) -> String {
         if kind == .consume { return "consumers of topic \(notation.text(key: name))" }
         guard isPrefix else { return "\(kind.rawValue) \(notation.text(key: name))" }
-        return name.isEmpty ? "all \(kind.rawValue)s" : "\(kind.rawValue)s with prefix \(notation.text(key: name))"
+        let things = kind == .queue ? "keys and queues" : "\(kind.rawValue)s"
+        return name.isEmpty ? "all \(things)" : "\(things) with prefix \(notation.text(key: name))"
+    }
+
+    /// Why it can only be revoked; nil if it can be granted. No range has the items of several queues and no other keys.
+    func grantProblem(_ access: Permission.Kind) -> String? {
+        guard kind == .queue, isPrefix else { return nil }
+        let prefix = String(decoding: name, as: UTF8.self)
+        return "--queue with --prefix would grant all keys with that prefix, because items are ordinary keys. "
+            + "Grant each queue by its name. If the role may have all those keys, grant `\(access.name) \(ShellWord.quoted(prefix)) --prefix` "
+            + "and `\(access.name) --lock \(ShellWord.quoted("holdfast/queues/" + prefix)) --prefix`"
     }
 
     /// The permissions for this access. The first one identifies the resource.

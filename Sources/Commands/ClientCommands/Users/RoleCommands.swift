@@ -31,7 +31,7 @@ enum RoleCommands {
                 "grant-permission", ["ROLE", "read|write|readwrite", "[KEY]", "[END]"],
                 "allow a role to read or write keys, or to use a topic, lock, queue or other named thing",
                 details:
-                    "With END the keys are those from KEY up to, but not including, END. With --prefix, a flag such as --lock covers all names that begin with its value; for --queue that includes all keys with the prefix.",
+                    "With END the keys are those from KEY up to, but not including, END. With --prefix, a flag such as --lock covers all names that begin with its value.",
                 flags: rangeFlags,
                 examples: [
                     .init("role grant-permission reader read config/ --prefix", "everything below config/"),
@@ -49,6 +49,7 @@ enum RoleCommands {
                     throw line.problem("\(UsageError.quoted(line.words[1])): use read, write or readwrite")
                 }
                 if let resource = try ProtectedResource(line, at: 2) {
+                    if let problem = resource.grantProblem(kind) { throw line.problem(problem) }
                     return ResourcePermissionCommand(role: role, resource: resource, access: kind)
                 }
                 let range = try KeySelection(line, at: 2).bounds

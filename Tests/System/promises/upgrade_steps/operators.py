@@ -228,6 +228,11 @@ USERS = [
          add_user app 'readwrite --queue mail'; {{+{GRANT} readwrite mail/ --prefix+}}
          holdfast queue put mail item; $OLD queue work mail --limit 1 --user app:pw -- true""", "permission denied",
          AUTHENTICATION),
+    Step("`--queue P --prefix`", f"""
+         add_user app [-'readwrite --queue mail --prefix'-]{{+'readwrite mail --prefix'+}}
+         {{+{GRANT} readwrite --lock holdfast/queues/mail --prefix+}}
+         holdfast queue put mail2 item; holdfast queue work mail2 --limit 1 --user app:pw -- true""",
+         "would grant all keys", AUTHENTICATION),
     Step("only `write`", f"""
          {{+{GRANT} readwrite services/web/ --prefix+}}
          holdfast service register web one --user app:pw -- sleep 1""", "readwrite services/web/",
