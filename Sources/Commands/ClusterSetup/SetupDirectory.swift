@@ -79,7 +79,8 @@ package struct SetupDirectory {
             path: path, plan: directory.plan,
             end: try directory.end(of: "members/\(directory.plan.members[0].name)/server"),
             hasDroppedCA: directory.authorities.contains(where: \.hasDroppedCA), replacementStep: replacement.step,
-            foundedSite: founding == nil ? nil : site, isRebuilt: options.rebuilds, notes: notes
+            foundedSite: founding == nil ? nil : site, isRebuilt: options.rebuilds, needsRestart: !opened.isEmpty,
+            notes: notes
         ).text(isNew: isNew, added: added.filter(\.joins), removed: removed, changes: added.isEmpty ? [] : changes)
     }
 

@@ -13,6 +13,8 @@ struct SetupReport {
     /// The site whose members have got the file that founds a cluster.
     let foundedSite: String?
     let isRebuilt: Bool
+    /// Whether a member has got a setting that it reads only at its start.
+    let needsRestart: Bool
     let notes: [String]
 
     func text(isNew: Bool, added: [PlannedMember], removed: [PlannedMember], changes: [String]) -> String {
@@ -33,7 +35,8 @@ struct SetupReport {
             lines.append("A CA was replaced or removed. Copy all folders now: connections that depend on it will end.")
         } else if !plan.isInPlace, removed.isEmpty {
             lines.append(
-                "Copy the folders to the members and users before the old certificates expire. No member needs a restart."
+                "Copy the folders to the members and users before the old certificates expire."
+                    + (needsRestart ? "" : " No member needs a restart.")
             )
         }
         for member in removed where plan.sites.contains(member.site) {
