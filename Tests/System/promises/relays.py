@@ -141,7 +141,7 @@ def test_relay_that_is_turned_around(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
     expect("a stopped relay has no false lag", "relay/u: next offset 5," in sh("holdfast topic info t"))
     sh.fails(back := opposite(forth), NEEDS_START)
-    sh(f"{back} --reset next")
+    expect("the reset reports no mistake", sh(f"{back} --reset next 2>&1").startswith("created relay "))
     copy_through(sh, back, sh("holdfast topic publish u 5"))
     save_and_restore(sh)
     sh(f"{forth} --reset continue")

@@ -112,9 +112,7 @@ struct RelayCommand: TwoClusterCommand {
                 case .reset(let start):
                     let isNew = try await relay.position() == nil
                     let offset = try await relay.reset(to: start, into: known)
-                    if isNew {
-                        context.note("relay \(name) had no position here; an existing one needs its --name or --into")
-                    }
+                    if isNew { context.note("created relay \(name) in the destination") }
                     try context.show(
                         Lines("relay \(name): next offset \(offset)"),
                         json: .members(["relay": .text(name), "offset": .number(offset)]),
