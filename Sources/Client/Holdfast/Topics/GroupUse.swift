@@ -37,10 +37,32 @@ struct GroupUse {
             && !texts.contains { $0 == own || $0.hasPrefix("\(own),") || $0.hasPrefix("Swift \(own),") }
     }
 
+    /// The topic that the group is known to consume.
+    static func topic(of table: PartitionTable) -> String? {
+        if let recorded = table.routes.settings.consumers { return recorded.topic }
+        guard let text = texts(in: table).first, let start = text.firstRange(of: phrase)?.upperBound else { return nil }
+        let end = [", with positions N", ", by "].compactMap { text[start...].ranges(of: $0).last?.lowerBound }.max()
+        return String(text[start..<(end ?? text.endIndex)])
+    }
+
     /// Describes a use of the group that conflicts with this one.
     func other(in table: PartitionTable) -> String? {
         let own = [text] + (division.isEmpty ? [Self.phrase + topic] : [])
         let worker = table.members.first { !$0.name.hasPrefix(Self.memberPrefix) }
         return Self.texts(in: table).first { !own.contains($0) } ?? worker.map { "group of the worker \($0.name)" }
+    }
+}
+
+extension PartitionGroup {
+    /// The topic of a consumer group, unless that is known to have no positions of the group.
+    package func topicWithPositions() async throws(HoldfastError) -> String? {
+        let table = try await client.unlessRejected { () throws(HoldfastError) in try await self.table() }
+        guard let topic = table.flatMap(GroupUse.topic) else { return nil }
+        do throws(HoldfastError) {
+            let consumers = try await client.topic(topic).description().consumers
+            return consumers.contains { Topic.division(of: $0.consumer, in: name) != nil } ? topic : nil
+        } catch {
+            return error.kind == .notFound ? nil : topic
+        }
     }
 }

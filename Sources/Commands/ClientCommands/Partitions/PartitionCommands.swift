@@ -1,5 +1,6 @@
 internal import Holdfast
 internal import JSON
+internal import LinuxSystem
 
 /// The group of `partition` commands, for work that is divided among the workers of a group.
 enum PartitionCommands {
@@ -25,7 +26,13 @@ enum PartitionCommands {
                 examples: [.init("partition remove orders", "after all its workers have left")]
             ) { line throws(UsageError) in
                 let group = line.words[0]
-                return ChangeCommand("group \(group) removed") { try await $0.partitions(of: group).remove() }
+                return ChangeCommand { client in
+                    let topic = try await client.partitions(of: group).topicWithPositions()
+                    try await client.partitions(of: group).remove()
+                    guard let topic else { return "group \(group) removed" }
+                    return "group \(group) removed. Its positions stay in topic \(topic); to delete them, run: "
+                        + "holdfast topic reset \(ShellWord.quoted(topic)) \(ShellWord.quoted(group)) --forget"
+                }
             },
         ])
 }
