@@ -109,6 +109,13 @@ def test_prefixes(lab: Lab) -> None:
         expect("nothing is left", users.root("role get app"), "Role app\nKV Read:\nKV Write:\n")
 
 
+def test_hidden_owner_names_the_grant(lab: Lab) -> None:
+    users = Users(lab, "unique configure mail --hide-owners", "unique claim mail ann account-7",
+                  "role grant-permission app read --namespace mail")
+    users.root(users.app("unique get mail ann").stderr.partition(": holdfast ")[2].replace("ROLE", "app"))
+    expect("the grant shows the owner", users.app("unique get mail ann").stdout, "account-7\n")
+
+
 def test_advice(lab: Lab) -> None:
     """Each command works once the advice after its denials has been followed."""
     users = Users(lab, "unique configure mail", "topic configure old")

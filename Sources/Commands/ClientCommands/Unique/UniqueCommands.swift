@@ -117,8 +117,10 @@ struct UniqueGetCommand: CheckingCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let check = try await context.withClient { try await $0.uniqueNames(in: namespace).check([value])[0] }
         if case .taken(let claim) = check.state, claim.owner.isEmpty {
+            let rules = ByteNotation.hex.text(Array("\0holdfast/unique/n/\(namespace)".utf8))
             throw CommandError(
-                "\(value) is taken, and namespace \(namespace) shows its owner only to users that may change the rules. To see whether a name is free, use `holdfast unique check`."
+                "\(value) is taken, and namespace \(namespace) shows its owner only to users that may change the rules. To see whether a name is free, use `holdfast unique check`.\n"
+                    + "To let a role see the owners, and change the rules: holdfast role grant-permission ROLE readwrite --hex \(rules)"
             )
         }
         let (name, text, claim): (String, String, Claim?) =

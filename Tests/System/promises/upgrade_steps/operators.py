@@ -248,7 +248,7 @@ USERS = [
          holdfast lock holdfast/consumers/orders/eu/mailer --user app:pw -- true""", "permission denied",
          AUTHENTICATION + "add_user app 'readwrite --consume orders'"),
     Step("`--hide-owners`", """
-         {+eval "$(holdfast unique list users --user app:pw 2>&1 | grep -o 'holdfast role grant-permission.*' |
+         {+eval "$(holdfast unique get users ann --user app:pw 2>&1 | grep -o 'holdfast role grant-permission.*' |
                    sed 's/ROLE/app/')"+}
          has account-7 "$(holdfast unique get users ann --user app:pw)" """,
          "shows its owner only", AUTHENTICATION + """
