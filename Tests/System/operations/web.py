@@ -321,7 +321,7 @@ def test_stuck_work(lab: Lab) -> None:
         hung = lab.start("hung", sys.executable, "-c", HUNG_WORKER, member.endpoint)
         hung.wait_for_output("works")
         second = start("second", "partition join shards worker-2 --ttl 3600 -- sh -c 'echo works; exec sleep 3600'")
-        paste("handover", hung, "partition evict", "Some work is stuck", "to member worker-2", "<b>worker")
+        paste("handover", hung, "partition evict", "Some work is stuck", "to worker worker-2", "<b>worker")
         paste("evicted", hung, "--now", "group shards")
         second.wait_for_output("works")
 

@@ -68,7 +68,7 @@ extension Listings {
         guard let holder = status.holder else { return ("", []) }
         switch stall.work {
         case .handover(let group, let partition, _, _):
-            let goal = status.successor.map { " to member \(NameText.shown($0))" } ?? ""
+            let goal = status.successor.map { " to worker \(NameText.shown($0))" } ?? ""
             return (
                 "the handover of partition \(partition) of group \(NameText.shown(group))\(goal) has hung for \(time): \(name(of: holder)) does not release it.",
                 [
@@ -148,7 +148,7 @@ extension Listings {
     private func name(of holder: PendingWork.Holder) -> String {
         let process = holder.process.isEmpty ? nil : NameText.label(holder.process)
         let lease = "lease \(NameText.id(holder.lease))"
-        return holder.member.map { "member \(NameText.shown($0)) (\(process ?? lease))" }
+        return holder.member.map { "worker \(NameText.shown($0)) (\(process ?? lease))" }
             ?? process.map { "process \"\($0)\"" }
             ?? "the client with \(lease)"
     }
