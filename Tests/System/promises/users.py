@@ -35,6 +35,17 @@ def test_passwords(lab: Lab) -> None:
     sh.fails(r"printf '\xe9\n' | holdfast user passwd ann", "UTF-8")
 
 
+def test_password_that_is_left_out(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4").start())
+    sh.log_in_as_root()
+    for path, name, fields in [("add", "ann", {"password": ""}), ("add", "bob", {"no_password": True}),
+                               ("changepw", "root", {"new_password": "better"})]:
+        error = rejection(partial(sh.member.call, f"auth/user/{path}", name=name, **fields))
+        expect(f"{path} with {fields} is rejected: {error}", "password is empty" in error)
+        expect("the name alone does not log in", rejection(Endpoint(sh.member.port).log_in, name, "") != "accepted")
+    expect("nothing has changed", sh("holdfast user list").split(), ["admin", "root"])
+
+
 def test_tokens_that_are_not_stored(lab: Lab) -> None:
     run("sh", "-c", "umask 077; openssl rand -hex 32 >key")
     sh = Shell(lab.member("--auth-token", "jwt,sign-method=HS256,priv-key=key").start())

@@ -55,6 +55,13 @@ extension AuthService {
             // Only root may use the processor time of this member for hashes.
             try member.requireRoot(call)
             if case .changePassword(let name) = task.goal { try requirePassword(of: name) }
+            // A field that is left out or misspelt arrives as an empty one.
+            guard !task.password.bytes.isEmpty else {
+                throw RequestError(
+                    .invalidArgument,
+                    "holdfast: the password is empty, so the name alone would log in: give a password, or add a user for certificates with --no-password (options.no_password)"
+                )
+            }
             guard Self.fitsIntoHash(task.password) else {
                 throw RequestError(
                     .invalidArgument,

@@ -5,11 +5,10 @@ internal import Workloads
 
 /// The commands for users, roles and authentication.
 extension CommandScript {
-    /// Checks that a password that is too long is rejected. If the member accepts it, the next command, which adds the
-    /// same user, fails.
-    private func addWithLongPassword() async throws {
+    /// Checks that a password is rejected. If the member accepts it, the next command, which adds the same user, fails.
+    private func add(withInvalidPassword password: String) async throws {
         do throws(HoldfastError) {
-            try await worker.client.users.add(name, password: String(repeating: "é", count: 37))
+            try await worker.client.users.add(name, password: password)
         } catch {
             guard error.code == .invalidArgument else { throw error }
         }
@@ -20,7 +19,7 @@ extension CommandScript {
         let kind = worker.pick(kinds) { ["--\($0)"] }
         try await change(["role", "add", name])
         try await change(["role", "grant-permission", name, "readwrite", "--\(kind)", "x"])
-        try await addWithLongPassword()
+        for password in [String(repeating: "é", count: 37), ""] { try await add(withInvalidPassword: password) }
         try await change(["user", "add", name, "--no-password"])
         try await change(["user", "grant-role", name, name])
         try await expect(

@@ -97,9 +97,11 @@ def management(pair):
         same("UserAdd", {"name": name, "password": b"secret of " + name})
     same("AuthEnable", {})
     same("UserAdd", {"name": b"n", "options": {"no_password": 1}})
-    same("UserAdd", {"name": b"e"})
+    pair.otherwise("auth-empty-password", "INVALID_ARGUMENT", "UserAdd", {"name": b"e"})
+    same("UserDelete", {"name": b"e"}, allowed="auth-empty-password")
+    same("UserAdd", {"name": b"e", "password": b"e"})
     same("UserAdd", {"name": b"u", "password": b"x"})
-    same("UserAdd", {"name": b""})
+    same("UserAdd", {"name": b"", "password": b"x"})
     same("UserAdd", {"name": b"h", "hashedPassword": b"x", "password": b"y"})
     for name in (b"u", b"nobody", b"", b"n"):
         same("UserGet", {"name": name})
@@ -147,7 +149,7 @@ def management(pair):
 def tokens(pair):
     """With authentication on: who is who."""
     same = pair.same
-    for name, password in ((b"root", b"secret of root"), (b"u", b"secret of u"), (b"e", b""), (b"u", b"wrong"),
+    for name, password in ((b"root", b"secret of root"), (b"u", b"secret of u"), (b"e", b"e"), (b"u", b"wrong"),
                            (b"nobody", b""), (b"", b""), (b"n", b"secret of n"), (b"n", b""),
                            ("käse".encode(), b"secret of k\xc3\xa4se")):
         pair.login(name, password)

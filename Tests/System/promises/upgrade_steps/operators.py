@@ -212,6 +212,8 @@ USERS = [
          holdfast get key --user app:$long
          holdfast user passwd app --new-user-password [-$long-]{+short+}""", "72", AUTHENTICATION + """
          long=$(printf %080d 0); add_user app 'read key'; holdfast user passwd app --new-user-password $long"""),
+    Step("sets an empty password", """
+         post /v3/auth/user/add '{"name": "app"{+, "options": {"no_password": true}+}}'""", "password is empty"),
     Step("byte order mark", """
          {+holdfast user passwd app --interactive=false <password+}
          env -u HOLDFAST_USER holdfast get key --user app <password""", "authentication failed", AUTHENTICATION + r"""
