@@ -35,7 +35,9 @@ final class RecordedCall {
 final class FixedMemberFacts: MemberFacts {
     var backupsBeingSent = 0
     var backupProblems: [String] = []
-    func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview { ClusterOverview() }
+    func overview(_ request: InspectRequest, stuckWork: [Finding], isForRoot: Bool) -> ClusterOverview {
+        ClusterOverview()
+    }
     func rewriteFiles(then completion: @escaping (String?) -> Void) { completion(nil) }
     func sendToPeers(loadReport: UnsafeRawBufferPointer) {}
 }

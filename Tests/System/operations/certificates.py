@@ -327,6 +327,8 @@ def test_users_and_renewal(lab: Lab) -> None:
     check = call(operator, "check")
     expect("`check` warns of both certificates", (check.returncode, check.stdout.count(".crt expires on")), (1, 2))
     expect("and of those of users", "a certificate of the user" in check.stdout)
+    shown = call(f"{folder}/users/shop", "check").stdout
+    expect("only root sees their names", ["a user's certificate" in shown, "of the user" in shown], [True, False])
     # Certificates have whole seconds, so one from the second of the deletion would need `cert accept`.
     wait_until("that second has passed", lambda: time.time() > deleted + 1)
     run(lab.holdfast, "setup", folder, "--days", 730)

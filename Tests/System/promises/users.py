@@ -294,3 +294,14 @@ def test_service_that_may_not_read_does_not_start(lab: Lab) -> None:
     for flag in ["", "--keep-running"]:
         sh.fails(f"holdfast service register web one --user app:pw {flag} -- touch ran", "readwrite services/web/")
     expect("nothing has happened", sh("holdfast get services/ --prefix; test ! -e ran"), "")
+
+
+def test_check_names_topics_only_for_root(lab: Lab) -> None:
+    sh = Shell(lab.member("--bcrypt-cost", "4", "--quota-backend-bytes", "4000000").start())
+    sh.log_in_as_root()
+    sh.add_user("guest")
+    sh("holdfast topic configure merger; while head -c 100000 /dev/zero | holdfast topic publish merger; do :; done")
+    sh.until("holdfast check | grep merger")
+    for command in ["check", "top --once -w json"]:
+        shown = sh(f"HOLDFAST_USER=guest:pw holdfast {command} || true")
+        expect(f"{command} has the problem without the name", ["taken by" in shown, "merger" in shown], [True, False])

@@ -226,7 +226,7 @@ extension MemberServer: MemberFacts {
 
     func rewriteFiles(then completion: @escaping (String?) -> Void) { rewriter.request(completion) }
 
-    func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview {
-        reporter.overview(request, stuckWork: stuckWork)
+    func overview(_ request: InspectRequest, stuckWork: [Finding], isForRoot: Bool) -> ClusterOverview {
+        reporter.overview(request, stuckWork: stuckWork, isForRoot: isForRoot)
     }
 }

@@ -123,7 +123,7 @@ final class ClusterReporter: MemberPart {
     }
 
     @_optimize(none)
-    func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview {
+    func overview(_ request: InspectRequest, stuckWork: [Finding], isForRoot: Bool) -> ClusterOverview {
         var overview = ClusterOverview()
         let node = host.node
         (overview.traffic, overview.events) = (observer.traffic, observer.events)
@@ -135,7 +135,8 @@ final class ClusterReporter: MemberPart {
                 leader == id ? node.raft.commitIndex.position : observer.report(of: leader, in: rollCall)?.applied
             rollCall?.requiredIndex = index ?? 0
         }
-        let health = health(in: rollCall, stuckWork: stuckWork)
+        var health = health(in: rollCall, stuckWork: stuckWork)
+        for index in health.members.indices where !isForRoot { health.members[index].overview.report?.removeNames() }
         health.describe(in: &overview)
         if let rollCall, !health.isSettled {
             overview.next = rollCall.encoded
@@ -306,6 +307,20 @@ final class ClusterReporter: MemberPart {
     private static func measureDisk(at path: String) throws(SystemError) -> (free: Int, items: [DirectoryItem]?) {
         let directory = try Directory.open(path)
         return (try directory.freeBytes(), try? directory.items())
+    }
+}
+
+extension MemberReport {
+    /// A member writes one report for all callers, so only the role root may see the topics and users that it names.
+    /// Each problem stays, so `check` has the same exit code for every user.
+    @_optimize(none)
+    fileprivate mutating func removeNames() {
+        if !usage.isEmpty { usage = "data that `holdfast check` names only for the role root" }
+        for index in problems.indices where problems[index].text.hasPrefix(MemberServer.userCertificatePrefix) {
+            problems[index].text =
+                Advice.tlsPrefix
+                + "a user's certificate expires soon. `holdfast check` names the user for the role root."
+        }
     }
 }
 

@@ -23,6 +23,9 @@ extension MemberServer {
         for session in sessions.web.values where hasEnded(session.certificate) { session.disconnect() }
     }
 
+    /// The beginning of the problem that names a user.
+    static let userCertificatePrefix = Advice.tlsPrefix + "a certificate of the user "
+
     /// For `check`. The leader knows the newest certificate of each user, and each member those that its clients still use.
     @_optimize(none)
     func expiringCertificatesOfUsers(at now: Int64) -> [String] {
@@ -39,8 +42,8 @@ extension MemberServer {
         let day = Timestamp(millisecondsSince1970: Int64(end) * 1_000).text.prefix(10)
         let others = ends.count > 1 ? ", and those of \(ends.count - 1) more users soon after" : ""
         return [
-            Advice.tlsPrefix
-                + "a certificate of the user \(user.text.printable) expires on \(day)\(others). Renew it, and let its application connect with the new one."
+            Self.userCertificatePrefix
+                + "\(user.text.printable) expires on \(day)\(others). Renew it, and let its application connect with the new one."
         ]
     }
 }

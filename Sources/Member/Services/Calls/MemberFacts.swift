@@ -15,8 +15,10 @@ public protocol MemberFacts: AnyObject {
 
     /// The cluster as this member sees it, from the reports of its peers.
     ///
-    /// - Parameter stuckWork: the findings about deadlocks and stalls that the caller may read.
-    func overview(_ request: InspectRequest, stuckWork: [Finding]) -> ClusterOverview
+    /// - Parameters:
+    ///   - stuckWork: the findings about deadlocks and stalls that the caller may read.
+    ///   - isForRoot: whether the caller may see all names of topics and users.
+    func overview(_ request: InspectRequest, stuckWork: [Finding], isForRoot: Bool) -> ClusterOverview
 
     /// Passes a client's report on to the ``ServiceHost/take(loadReport:)`` of each peer that is connected.
     func sendToPeers(loadReport: UnsafeRawBufferPointer)

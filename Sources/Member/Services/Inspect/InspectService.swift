@@ -71,7 +71,8 @@ final class InspectService: Service {
         let work =
             deadlocks.isEmpty && stalls.isEmpty
             ? [] : try listings(for: call).findings(of: deadlocks, stalls, unixNanoseconds: Clocks.realtime())
-        var overview = call.memberFacts.overview(request, stuckWork: work)
+        let isForRoot = (try? member.requireRoot(call)) != nil
+        var overview = call.memberFacts.overview(request, stuckWork: work, isForRoot: isForRoot)
         overview.header = member.header()
         overview.user = String(decoding: try member.user(of: call)?.utf8 ?? [], as: UTF8.self)
         return overview
