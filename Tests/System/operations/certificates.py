@@ -299,8 +299,10 @@ def test_users_and_renewal(lab: Lab) -> None:
     expect("no other user gets a grant",
            "shop has the role" in call(operator, "cert", "issue", folder, "team", "--grant", "other").stderr)
     expect("that leaves no certificate", Path(folder, "users/team").exists(), False)
-    expect("a user's further roles are named",
-           "also has the role team" in call(operator, "cert", "issue", folder, "shop", "--grant", "shop/").stderr)
+    certificate = Path(folder, "users/shop/user.crt").read_text()
+    done = call(operator, "cert", "issue", folder, "shop", "--grant", "other")
+    expect("a user with another role gets no grant", (done.returncode, "has the role team" in done.stderr), (1, True))
+    expect("and no certificate", Path(folder, "users/shop/user.crt").read_text(), certificate)
     shutil.move(f"{folder}/users/shop", "moved")
     expect("the user may write only its keys",
            [call("moved", "put", key, "1").returncode for key in ["shop/a", "other"]], [0, 1])

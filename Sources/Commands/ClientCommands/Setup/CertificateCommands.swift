@@ -64,9 +64,6 @@ private struct CertificateIssueCommand: ClientCommand {
             do {
                 try await context.withClient { client in
                     revoked = try await add(granting: Array(prefix.utf8), directory, client)
-                    for role in try await client.users.roles(of: user) where role != user {
-                        context.note("warning: \(user) also has the role \(role.printable), and so has the certificate")
-                    }
                     guard try await !client.users.status().mustLogIn else { return }
                     context.note(
                         "warning: authentication is off, so every user may do everything. Run: holdfast auth enable --add-root"
@@ -98,6 +95,12 @@ private struct CertificateIssueCommand: ClientCommand {
     {
         let users = client.users
         let (exists, roleExists) = (try await users.list().contains(user), try await users.roles().contains(user))
+        let roles = exists ? try await users.roles(of: user) : []
+        if let other = roles.first(where: { $0 != user }) {
+            throw CommandError(
+                "the user \(user) has the role \(other.printable), so its certificate would allow more than --grant says. Choose another name. If the certificate may have that role, leave out --grant, and add prefixes with `holdfast role grant-permission`.\nNothing was changed."
+            )
+        }
         for other in roleExists ? try await users.list() : [] where other != user {
             guard try await users.roles(of: other).contains(user) else { continue }
             throw CommandError(
@@ -105,7 +108,7 @@ private struct CertificateIssueCommand: ClientCommand {
             )
         }
         let earlier = exists ? [] : try directory.certificates(of: user)
-        if try await !(exists ? users.roles(of: user) : []).contains(user) {
+        if !roles.contains(user) {
             if roleExists, try await !users.permissions(of: user).isEmpty {
                 throw CommandError(
                     "a role \(user) exists, and has permissions that this user does not have. Choose another name, or \(exists ? "" : "add the user and ")run `holdfast user grant-role \(user) \(user)`.\nNothing was changed."

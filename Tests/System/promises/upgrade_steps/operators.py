@@ -221,6 +221,8 @@ USERS = [
          holdfast user passwd app --interactive=false <password"""),
     Step("`auth enable --add-root`", "echo other | holdfast auth enable [---add-root-]", "exists already",
          "holdfast user add root:pw"),
+    Step("that has other roles", "holdfast cert issue prod shop [---grant shop/-]; as_shop", "has the role team",
+         SHOP + "holdfast role add team; holdfast user grant-role shop team"),
     Step("a permission from `--queue`", f"""
          {{+{GRANT} readwrite --queue mail+}}
          holdfast queue put mail item; holdfast queue work mail --limit 1 --user app:pw -- true
