@@ -298,6 +298,9 @@ def test_users_and_renewal(lab: Lab) -> None:
         call(operator, *words.split())
     expect("no other user gets a grant",
            "shop has the role" in call(operator, "cert", "issue", folder, "team", "--grant", "other").stderr)
+    for prefix in ["hold", "holdfast/feeds/"]:
+        done = call(operator, "cert", "issue", folder, "holdings", "--grant", prefix)
+        expect("no grant includes the shared names", (done.returncode, "holdfast/ or $" in done.stderr), (2, True))
     expect("that leaves no certificate", Path(folder, "users/team").exists(), False)
     certificate = Path(folder, "users/shop/user.crt").read_text()
     done = call(operator, "cert", "issue", folder, "shop", "--grant", "other")

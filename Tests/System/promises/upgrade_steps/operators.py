@@ -223,6 +223,7 @@ USERS = [
          "holdfast user add root:pw"),
     Step("that has other roles", "holdfast cert issue prod shop [---grant shop/-]; as_shop", "has the role team",
          SHOP + "holdfast role add team; holdfast user grant-role shop team"),
+    Step("as `hold` does", "holdfast cert issue prod holdings --grant hold{+/+}", "all applications share", SHOP),
     Step("a permission from `--queue`", f"""
          {{+{GRANT} readwrite --queue mail+}}
          holdfast queue put mail item; holdfast queue work mail --limit 1 --user app:pw -- true
