@@ -55,7 +55,7 @@ struct FlagValues {
         return Int(used)
     }
 
-    /// The flag's duration in milliseconds, rounded down, or `fallback` when it was not given.
+    /// The flag's duration in milliseconds, or `fallback` when it was not given.
     func milliseconds(
         _ flag: SupportedFlag, in range: ClosedRange<Int64>, else fallback: Int
     ) throws(SettingsError) -> Int {
@@ -64,6 +64,13 @@ struct FlagValues {
             throw SettingsError(
                 subject(flag),
                 "must be from \(range.lowerBound)ms to \(range.upperBound)ms, not \(SettingsText.quoted(text))")
+        }
+        // Rounding could make it 0, which turns some checks off.
+        guard value.isMultiple(of: 1_000_000) else {
+            throw SettingsError(
+                subject(flag),
+                "must be a whole number of milliseconds, not \(SettingsText.quoted(text)). Give a unit such as s or h: in a file, a number without one is in nanoseconds"
+            )
         }
         return Int(value / 1_000_000)
     }

@@ -233,6 +233,10 @@ import Testing
                 "--election-timeout: must be from 500 to 50000 milliseconds (five heartbeats at least), not \"50001\""
             ),
             (["--log-verify-interval=-1s"], "--log-verify-interval: must be from 0ms to 31536000000ms, not \"-1s\""),
+            (
+                ["--stuck-after=60ns"],
+                "--stuck-after: must be a whole number of milliseconds, not \"60ns\". Give a unit such as s or h: in a file, a number without one is in nanoseconds"
+            ),
             (["--max-txn-ops=99999999999999999999"], "--max-txn-ops: needs an integer"),
             (["--log-level=loud"], "--log-level: must be debug, info, warn or error, not \"loud\""),
             (["--log-format=xml"], "--log-format: must be text or json, not \"xml\""),

@@ -23,6 +23,9 @@ STARTS = [
          restart --listen-client-urls http://[-0.0.0.0-]{+127.0.0.1+}:2379
          fails curl -s 'http://[::1]:2379/version'""", "it has succeeded"),
     Step("unknown key", "ETCD_BACKUP_[-DIR-]{+DIRECTORY+}=backups restart", "(?s)has ended.*ETCD_BACKUP_DIR"),
+    Step("a fraction of a millisecond", r"""
+         printf 'name: m2379\ndata-dir: m2379\nlog-verify-interval: 24{+h+}\n' >member.yaml
+         serve --config-file member.yaml""", "(?s)has ended.*whole number of milliseconds"),
     Step("from `setup` of 0.3.0", """
          {+sed -i 's/state: new/state: existing/' prod/members/a/holdfast.yaml+}
          restart; is "$(value key)" kept
