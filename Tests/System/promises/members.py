@@ -23,6 +23,14 @@ def test_wrong_peer_url(lab: Lab) -> None:
     sh.until("holdfast check | grep 'the cluster has recorded'")
 
 
+def test_check_counts_learners_apart(lab: Lab) -> None:
+    cluster = lab.cluster(1).start()
+    sh, learner = Shell(cluster[0]), cluster.add()
+    sh(f"holdfast member add {learner.name} --learner --peer-urls {learner.peer_url}")
+    learner.launch("--initial-cluster-state", "existing")
+    sh.until("holdfast check | grep '^ok: 1 voter and 1 learner, .* ends all writes'")
+
+
 def test_missed_move(lab: Lab) -> None:
     cluster = lab.cluster().start()
     first, moved, absent = cluster

@@ -153,14 +153,22 @@ struct CheckCommand: CheckingCommand {
         return notes
     }
 
+    /// Learners are counted apart, because only the voters decide how many members may stop.
+    private static func summary(of members: [MemberOverview], ledBy leader: String) -> String {
+        let learners = members.count { $0.nonVoter }
+        let voters = members.count - learners
+        guard learners > 0 else { return "\(CountText.text(voters, "member")), led by \(leader)" }
+        let risk = voters < 3 ? "; the stop of one voter ends all writes" : ""
+        return "\(CountText.text(voters, "voter")) and \(CountText.text(learners, "learner")), led by \(leader)\(risk)"
+    }
+
     private func show(_ unsorted: [Finding], of overview: ClusterOverview = .init(), _ context: CommandContext)
         throws(OutputClosed) -> ExitCode
     {
         let findings = unsorted.sorted { $0.severity.rawValue > $1.severity.rawValue }
         let (severity, members) = (findings.first?.severity ?? .ok, overview.members)
         let leader = members.first { $0.report?.leader == $0.id }?.name ?? "no member"
-        let summary =
-            "ok: \(CountText.text(members.count, "member")), led by \(leader)\(Advice.mirrorState(among: members))"
+        let summary = "ok: \(Self.summary(of: members, ledBy: leader))\(Advice.mirrorState(among: members))"
         let reason = overview.leaderReason.isEmpty ? [] : [Finding(.ok, overview.leaderReason)]
         try context.show(
             Lines((severity == .ok ? [summary] : []) + (findings + reason).flatMap(\.lines)),
