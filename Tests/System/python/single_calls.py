@@ -9,6 +9,7 @@ from holdfast_client import (
     Condition,
     Conflict,
     Delete,
+    Enqueue,
     InvalidRequest,
     Outcome,
     PermissionDenied,
@@ -130,6 +131,16 @@ def test_transfer_and_list(lab: Lab) -> None:
         expect("a transfer", (moved.owner, holdfast.list_claims("users", prefix="user0007")), ("8", [moved]))
         with raises("only the owner transfers", Conflict):
             holdfast.transfer_claim("users", "user0007", "7", "9")
+
+
+def test_numbers_are_no_values(lab: Lab) -> None:
+    with connect(lab.member().start()) as holdfast:
+        holdfast.create_namespace("users")
+        holdfast.put("total", "41")
+        for write in [lambda: Put("total", 42), lambda: Put(42, ""), lambda: Enqueue("q", 42), lambda: Delete(42)]:
+            with raises("a number is rejected", TypeError):
+                holdfast.claim_all([("users", "ann")], "7", writes=[write()])
+        expect("nothing has changed", (holdfast.get("total").text, holdfast.find_claim("users", "ann")), ("41", None))
 
 
 def test_sign_up(lab: Lab) -> None:

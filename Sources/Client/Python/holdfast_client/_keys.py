@@ -127,6 +127,10 @@ class Put:
     value: Bytes
     session: Session | None = None
 
+    def __post_init__(self) -> None:
+        # `_encoded` would send a number as a varint, which a member skips like an unknown field.
+        _wire.require_bytes(self.key, self.value)
+
     def _message(self) -> JSON:
         lease = {"lease": self.session.lease} if self.session else {}
         return {"request_put": {"key": _wire.encode(self.key), "value": _wire.payload(self.value), **lease}}
@@ -156,6 +160,9 @@ class Enqueue(Put):
 class Delete:
     key: Bytes
     prefix: bool = False
+
+    def __post_init__(self) -> None:
+        _wire.require_bytes(self.key)
 
     def _message(self) -> JSON:
         return {"request_delete_range": _wire.key_range(self.key, self.prefix)}

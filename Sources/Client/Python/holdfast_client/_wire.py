@@ -24,6 +24,12 @@ def to_bytes(value: Bytes) -> bytes:
     return value
 
 
+def require_bytes(*values: Bytes) -> None:
+    for value in values:
+        if not isinstance(value, str):
+            to_bytes(value)
+
+
 def encode(value: Bytes) -> str:
     return binascii.b2a_base64(to_bytes(value), newline=False).decode()
 
