@@ -313,7 +313,7 @@ def check_transactions() -> None:
         scene.model.change(encode("third"), "")
         if is_other_read_later:
             reads[0] = await scene.client.get("other")
-        return bool(await scene.client.transaction([Condition.unchanged(read) for read in reads], []))
+        return bool(await scene.client.transaction((Condition.unchanged(read) for read in reads), []))
 
     for (event, expected), is_later in itertools.product(
         [("move", True), ("restore", False), ("set-back", HistoryGone)], [False, True]

@@ -71,6 +71,7 @@ def test_commit_with_writes(lab: Lab) -> None:
         messages.next_batch(1)
         false = [Condition.exists("done"), Condition.value("done", "other")]
         expect("a false condition", error_of(lambda: messages.commit(Put("done", "-"), when=false)), "Conflict")
+        expect("of an iterator", error_of(lambda: messages.commit(Put("done", "-"), when=iter(false))), "Conflict")
         for read in [messages.next_batch, messages.next]:
             expect("no later commit can pass that batch", error_of(read), "InvalidRequest")
     with holdfast.consume("orders", "mailer", ttl=TTL) as messages:

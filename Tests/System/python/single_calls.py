@@ -150,7 +150,7 @@ def test_sign_up(lab: Lab) -> None:
         writes = [Put(f"accounts/{account}", name), Delete(f"forms/{account}")]
         names = [("users", name), ("emails", address)]
         try:
-            claims = await holdfast.claim_all(names, account, writes=writes, request_id=f"sign-up-{account}")
+            claims = await holdfast.claim_all(iter(names), account, writes=writes, request_id=f"sign-up-{account}")
         except Taken as error:
             return error.names, error.outcome
         return [claim.name for claim in claims]

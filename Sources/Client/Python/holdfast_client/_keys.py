@@ -4,7 +4,7 @@ import collections
 import contextlib
 import math
 from binascii import a2b_base64
-from collections.abc import AsyncIterator, Iterator, Sequence
+from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
@@ -379,9 +379,9 @@ class Keys(Sessions):
 
     async def transaction(
         self,
-        when: Sequence[Condition],
-        then: Sequence[Put | Delete | Get],
-        otherwise: Sequence[Put | Delete | Get] = (),
+        when: Iterable[Condition],
+        then: Iterable[Put | Delete | Get],
+        otherwise: Iterable[Put | Delete | Get] = (),
         *,
         request_id: str | None = None,
     ) -> TransactionResult:
@@ -392,6 +392,7 @@ class Keys(Sessions):
 
         Raises HistoryGone if the cluster was set back to before the read of an `unchanged`.
         """
+        when, then, otherwise = list(when), list(then), list(otherwise)
         both = [operation._message() for operation in [*then, *otherwise]]
         compare = [condition._message for condition in when]
         request = {"compare": compare, "success": both[: len(then)], "failure": both[len(then) :]}

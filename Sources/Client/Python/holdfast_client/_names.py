@@ -1,7 +1,7 @@
 """Unique names, such as user names: each has one owner."""
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from . import _wire
@@ -68,7 +68,7 @@ class Names(Keys):
         return await self._change("CLAIM", namespace, name, owner, _terms(ttl, metadata), request_id)
 
     async def claim_all(
-        self, names: Sequence[tuple[str, str]], owner: str, *, writes: Sequence[Put | Delete] = (),
+        self, names: Iterable[tuple[str, str]], owner: str, *, writes: Iterable[Put | Delete] = (),
         ttl: float | None = None, metadata: Bytes = b"", request_id: str | None = None,
     ) -> list[Claim]:
         """Claims up to 32 names, each with its namespace first, and makes the writes: all of it, or nothing.
@@ -77,7 +77,7 @@ class Names(Keys):
 
         Raises Taken, which lists the names that other owners have.
         """
-        terms = {"action": "CLAIM", "owner": owner, **_terms(ttl, metadata)}
+        names, terms = list(names), {"action": "CLAIM", "owner": owner, **_terms(ttl, metadata)}
         request = {
             "changes": [{"namespace": namespace, "value": name, **terms} for namespace, name in names],
             "transaction": _wire.transaction(write._encoded() for write in writes),

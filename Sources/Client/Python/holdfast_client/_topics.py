@@ -4,7 +4,7 @@ import contextlib
 import functools
 import math
 import re
-from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from typing import Literal, TypeVar
 
 from . import _holds, _wire
@@ -263,7 +263,7 @@ class Consuming(Subscription):
         if self._first is None and self._skipped and is_due:
             await self._commit(min(until, self._client._until(SILENCE_SECONDS)))
 
-    async def commit(self, *writes: Put | Delete, when: Sequence[Condition] = ()) -> None:
+    async def commit(self, *writes: Put | Delete, when: Iterable[Condition] = ()) -> None:
         """Marks the messages so far as processed. It waits through an outage, until the lock is lost.
 
             messages.commit(Put("total", str(total)))
@@ -273,6 +273,7 @@ class Consuming(Subscription):
         """
         if not all(isinstance(write, Put | Delete) for write in writes):
             raise TypeError("only Put, Delete and Enqueue can be written in a commit")
+        when = list(when)
         if not writes and not when:
             await self._commit(math.inf)
         elif self._first is not None:

@@ -5,7 +5,7 @@ import copy
 import functools
 import inspect
 import threading
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from ._cluster import Cluster
@@ -59,7 +59,7 @@ class _Consumed(Items[Message]):
     def next_batch(self, limit: int = 100, timeout: float | None = None) -> list[Message]:
         return run_blocking(self._consumer.next_batch(limit, timeout))
 
-    def commit(self, *writes: Put | Delete, when: Sequence[Condition] = ()) -> None:
+    def commit(self, *writes: Put | Delete, when: Iterable[Condition] = ()) -> None:
         run_blocking(self._consumer.commit(*writes, when=when))
 
     def transact(self, function: Callable[[Transaction], _Result], *, attempts: int = 50) -> _Result | None:
