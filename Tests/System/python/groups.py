@@ -64,7 +64,8 @@ def test_commit_with_writes(lab: Lab) -> None:
     with holdfast.consume("orders", "mailer", ttl=TTL) as messages:
         expect("a batch has its limit", [message.text for message in messages.next_batch(2)], ["a", "b"])
         messages.commit(Put("done", "ab"), when=[Condition.value("done", None)])
-        messages.commit(Put("done", "again"))
+        expect("a second result", error_of(lambda: messages.commit(Put("done", "again"))), "InvalidRequest")
+        messages.commit()
         done = holdfast.get("done")
         expect("the writes happen once", done.text, "ab")
         messages.next_batch(1)
@@ -83,7 +84,38 @@ def test_commit_with_writes(lab: Lab) -> None:
         expect("an overlapping batch", error_of(lambda: messages.commit(Put("done", "-"))), "Conflict")
         run(*command(member, "topic", "reset", "orders", "mailer", "--to", "oldest"))
         expect("a batch from before a reset", error_of(lambda: messages.commit(Put("done", "-"))), "WasReset")
+        expect("a last commit does not replace that error", error_of(lambda: messages.commit(Put("done", "-"))), "")
         expect("neither is written", (holdfast.get("done").text, messages.next_batch(1)[0].text), ("abc", "a"))
+
+
+def test_writes_need_their_messages(lab: Lab) -> None:
+    _, holdfast = start(lab)
+    stop = threading.Event()
+    with holdfast.consume("orders", "sum", ttl=TTL, stop=stop) as messages:
+
+        def errors() -> set[str]:
+            commits = [
+                lambda: messages.commit(Put("done", "-")),
+                lambda: messages.commit(when=[Condition.exists("missing")]),
+                lambda: messages.transact(lambda transaction: transaction.put("done", "-")),
+            ]
+            return set(map(error_of, commits))
+
+        expect("before the first read", errors(), {"InvalidRequest"})
+        expect("after an empty batch", (messages.next_batch(timeout=0), errors()), ([], {""}))
+        holdfast.publish("orders", *"abc")
+        messages.next_batch(1)
+        messages.commit()
+        expect("after a commit without writes", errors(), {"InvalidRequest"})
+        next(messages)
+        next(messages)
+        messages.commit(Put("done", "bc"))
+        expect("after a timeout", (messages.next(0), errors()), (None, {""}))
+        holdfast.publish("orders", "d")
+        for _ in messages:
+            stop.set()
+        expect("after a loop that has committed by itself", errors(), {"InvalidRequest"})
+    expect("none of them has written", holdfast.get("done").text, "bc")
 
 
 def test_group_with_boundaries(lab: Lab) -> None:
@@ -122,7 +154,6 @@ def test_shared_commits(lab: Lab) -> None:
 
 def test_commit_with_a_transaction(lab: Lab) -> None:
     member, holdfast = start(lab)
-    holdfast.publish("orders", *"abcde")
     changes = [lambda: holdfast.put("seen/other", ""), lambda: holdfast.put("count", "10")]
 
     def count(transaction: client.Transaction) -> int:
@@ -138,10 +169,13 @@ def test_commit_with_a_transaction(lab: Lab) -> None:
         return holdfast.get("count").text, holdfast.queue_status("mail").waiting, status.next - status.positions["sum"]
 
     with holdfast.consume("orders", "sum", ttl=TTL) as messages:
+        messages.next_batch(timeout=0)
         expect("it does not run without messages", (messages.transact(count), len(changes)), (None, 2))
+        holdfast.publish("orders", *"abcde")
         next(messages)
         expect("it runs again after each conflict", (messages.transact(count), state()), (11, ("11", 1, 4)))
-        expect("and once for a message", (messages.transact(count), state()), (None, ("11", 1, 4)))
+        again = error_of(lambda: messages.transact(count))
+        expect("and once for a message", (again, state()), ("InvalidRequest", ("11", 1, 4)))
         next(messages)
         expect("it cannot publish", error_of(lambda: messages.transact(lambda one: one.publish("orders", ""))),
                "InvalidRequest")

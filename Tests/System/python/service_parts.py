@@ -280,6 +280,21 @@ def test_backlog_of_feed(lab):
     expect("the two batches before it share a commit", found, ([60, 60], revisions[1], 1))
 
 
+def test_rebuild_that_returns_writes(lab):
+    member = start(lab.member())
+    holdfast, write = connect(member), Put("copy", "")
+    for result in [write, [write], (one for one in [write])]:
+        stop = threading.Event()
+
+        def rebuild(_, result=result, stop=stop):
+            stop.set()
+            return result
+
+        with raises("they are not dropped in silence", InvalidRequest):
+            holdfast.follow_feed("f", "d/", rebuild=rebuild, apply=len, stop=stop, ttl=TTL)
+    expect("the feed has no position", member.get("holdfast/feeds/f"), None)
+
+
 def test_feed(lab):
     member = start(lab.member("--max-txn-ops=8"))
     holdfast, steps = connect(member), []

@@ -23,6 +23,8 @@ public final class Consumer: Sendable {
         var hasPosition: Bool
         /// A commit with a transaction has begun, and has not succeeded.
         var owesResult = false
+        /// ``Consumer/next(atMost:)`` was called since the last commit of messages.
+        var hasRead = false
     }
 
     /// Nil without a group.
@@ -57,6 +59,7 @@ public final class Consumer: Sendable {
                 "the commit of consumer \(share.consumer) from offset \(batch.lowerBound) has failed: retry it before you read on, or call commit() without a transaction to skip those messages"
             )
         }
+        state.withLock { $0.hasRead = true }
         while let batch = try await read(atMost: count) {
             if !state.withLock({ $0.hasPosition }) { try await commits.commit(batch[0].offset) }
             let (own, end) = (batch.filter(share.isOwn), batch[batch.count - 1].offset + 1)
@@ -95,21 +98,29 @@ public final class Consumer: Sendable {
     public func commit() async throws {
         guard let batch = state.withLock({ $0.uncommitted }) else { return }
         try await commits.commit(batch.upperBound)
-        state.withLock { ($0.uncommitted, $0.owesResult) = (nil, false) }
+        state.withLock { ($0.uncommitted, $0.owesResult, $0.hasRead) = (nil, false, false) }
     }
 
     /// Commits the returned messages in one step with the writes of a transaction, so that the writes take effect
     /// exactly once for each message.
     ///
     /// `body` works as in ``HoldfastClient/transaction(attempts:isolation:_:)``: it runs again after a conflict. It
-    /// cannot publish, and `--max-txn-ops` limits its reads too. Without messages to commit it does not run. This needs
-    /// feature level 7.
+    /// cannot publish, and `--max-txn-ops` limits its reads too. This needs feature level 7.
+    ///
+    /// Commit once after a call of ``next(atMost:)``: a second commit fails, because the first has covered all messages.
+    /// If that call has returned none, and all earlier ones are committed, there is no result, and `body` does not run.
     ///
     /// - Throws: errors after which the work should end. After a loss or an outage the work then begins again, at the
     ///   stored position. ``next(atMost:)`` fails until a commit has succeeded.
     public func commit(
         isolation: isolated (any Actor)? = #isolation, _ body: (TransactionScope) async throws -> Void
     ) async throws {
+        guard state.withLock({ $0.hasRead }) else {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied,
+                "consumer \(share.consumer) has no uncommitted message for this transaction: a commit covers all messages so far. Commit once after each batch"
+            )
+        }
         guard let batch = state.withLock({ $0.uncommitted }) else { return }
         state.withLock { $0.owesResult = true }
         // With this cursor the commit fails if the cluster has lost the messages, or what the transaction has read.
@@ -118,7 +129,7 @@ public final class Consumer: Sendable {
             sentBy: { [commits] writes, client throws(HoldfastError) in
                 try await commits.commit(batch, with: writes, through: client)
             }, body)
-        state.withLock { ($0.uncommitted, $0.owesResult) = (nil, false) }
+        state.withLock { ($0.uncommitted, $0.owesResult, $0.hasRead) = (nil, false, false) }
     }
 }
 

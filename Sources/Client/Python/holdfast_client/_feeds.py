@@ -3,6 +3,7 @@
 import contextlib
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from types import GeneratorType
 from typing import NamedTuple
 
 from . import _wire
@@ -85,6 +86,12 @@ def last_of_each_key(writes: Writes) -> list[Put | Delete]:
             raise TypeError("`apply` must return None, or only Put, Delete and Enqueue")
         last[_wire.to_bytes(write.key), isinstance(write, Delete) and write.prefix] = write
     return list(last.values())
+
+
+def _has_writes(result: object) -> bool:
+    """Other iterables, such as the cursor of a database, may fail or block when they are read."""
+    parts = result if isinstance(result, list | tuple | set | map | GeneratorType) else [result]
+    return any(isinstance(part, Put | Delete) for part in parts)
 
 
 def _is_position(key: bytes) -> bool:
@@ -190,7 +197,9 @@ class _Follower:
         async with self._unless_history_is_gone():
             listing = await self._client._get_pages(self._prefix, cursor)
         cursor = self._delivered = listing._cursor
-        await self._rebuild(Listing([one for one in listing if not _is_position(one.key)], listing.revision, cursor))
+        keys = Listing([one for one in listing if not _is_position(one.key)], listing.revision, cursor)
+        if _has_writes(await self._rebuild(keys)):
+            raise InvalidRequest("only `apply` can return writes: in `rebuild`, make them with the client")
         await self._commit(lock, Position(listing.revision, *self._range, cursor=cursor.text), cursor, [])
         return cursor
 

@@ -51,6 +51,8 @@ class Consuming(Subscription):
         self._awaits_result = False
         #: A commit with a result has begun, and has not succeeded.
         self._owes_result = False
+        #: Since the program last committed messages: whether it has read, and whether `next` has passed a message.
+        self._has_read = self._has_passed = False
         #: The messages, bytes and seconds of other partitions after which it commits, and the same so far.
         self._backlog: tuple[float, float, float] = (1, math.inf, 0)
         self._skipped, self._skipped_bytes, self._skipped_since = 0, 0, math.inf
@@ -111,6 +113,7 @@ class Consuming(Subscription):
             awaited_result = self._awaits_result
             self._move_to(token, offset, cursor)
             self._clear_uncommitted()
+            self._has_read, self._has_passed = True, False
             if awaited_result:
                 raise WasReset(f"consumer {self._name} was reset before it had committed", code="STALE_TOKEN")
         return is_reset
@@ -120,13 +123,26 @@ class Consuming(Subscription):
         self._first, self._awaits_result, self._owes_result = None, False, False
         self._skipped, self._skipped_bytes, self._skipped_since = 0, 0, math.inf
 
-    def _require_result(self) -> None:
+    def _begin_read(self) -> None:
         """A later commit covers all that was delivered, and so would pass these messages without their result."""
         if self._owes_result:
             raise InvalidRequest(
                 f"the commit of consumer {self._name} from offset {self._first} has failed: "
                 "retry it before you read on, or call commit() without writes to skip those messages"
             )
+        self._has_read = True
+
+    def _begin_result(self) -> bool:
+        """False if there is nothing to have a result of: after a read without messages, or after a reset."""
+        if self._first is not None:
+            self._has_read = self._has_passed = False
+            self._awaits_result = self._owes_result = True
+        elif self._has_passed or not self._has_read:
+            raise InvalidRequest(
+                f"consumer {self._name} has no uncommitted message for these writes: a commit covers all messages "
+                "so far, and so does asking for the next message. Commit once after each message or batch"
+            )
+        return self._first is not None
 
     async def _follow_reset_after(self, error: HistoryGone, until: float) -> bool:
         """Raises the error unless a reset has moved the position. Returns False if the time is over."""
@@ -147,7 +163,7 @@ class Consuming(Subscription):
 
     async def next(self, timeout: float | None = None) -> Message | None:
         """Marks the messages before as processed. None after `timeout` seconds, or once the work has to return."""
-        self._require_result()
+        self._begin_read()
         until, now, progress = self._client._until(timeout), self._runtime.now, self._progress
         self._mark_processed()
         while not (message := self._next_at_once()) and not is_stopped(self._stop):
@@ -178,7 +194,7 @@ class Consuming(Subscription):
 
     def _mark_processed(self) -> None:
         if self._first is not None:
-            self._first, self._progress.offset = None, self._delivered
+            self._first, self._progress.offset, self._has_passed = None, self._delivered, True
 
     def _deliver(self) -> Message | None:
         message = self._ready.popleft()
@@ -221,7 +237,7 @@ class Consuming(Subscription):
         """
         if limit < 1:
             raise ValueError("a batch has at least one message")
-        self._require_result()
+        self._begin_read()
         until, now = self._client._until(timeout), self._runtime.now
         while not is_stopped(self._stop):
             if now() >= self._look_at:
@@ -268,16 +284,18 @@ class Consuming(Subscription):
 
             messages.commit(Put("total", str(total)))
 
-        The writes are executed in the same step, and so exactly once for each message. Without messages to commit,
-        nothing is written. If a condition of `when` is false, it raises Conflict, and neither writes nor commits.
+        The writes are executed in the same step, and so exactly once for each message. If a condition of `when` is
+        false, it raises Conflict, and neither writes nor commits. Writes for messages that are committed already
+        raise InvalidRequest. If an empty batch or a reset has left no message to commit, nothing is written.
         """
         if not all(isinstance(write, Put | Delete) for write in writes):
             raise TypeError("only Put, Delete and Enqueue can be written in a commit")
         when = list(when)
         if not writes and not when:
+            if self._first is not None:
+                self._has_read = self._has_passed = False
             await self._commit(math.inf)
-        elif self._first is not None:
-            self._awaits_result = self._owes_result = True
+        elif self._begin_result():
             # The cluster must have the messages, and what the conditions have read.
             read = Condition({"key": _wire.encode(f"\0holdfast/topic/{self._topic}\0s")}, self._stream.cursor)
             cursor = await self._client._cursor_of([read, *when])
@@ -292,11 +310,11 @@ class Consuming(Subscription):
             messages.transact(lambda transaction: transaction.put("last", batch[-1].value))
 
         The function is that of the client's `transact`: it runs again after a conflict. It cannot publish, and
-        `--max-txn-ops` limits its reads too. Without messages to commit it does not run, and the result is None.
+        `--max-txn-ops` limits its reads too. Where `commit` would write nothing, it does not run, and the result is
+        None. For messages that are committed already it raises InvalidRequest.
         """
-        if self._first is None:
+        if not self._begin_result():
             return None
-        self._awaits_result = self._owes_result = True
         return await self._client._transact(function, attempts, self._commit_batch, self._stream.cursor)
 
     async def _commit_batch(self, writes: Sequence[Put | Delete], compare: Sequence[JSON], cursor: Cursor) -> bool:

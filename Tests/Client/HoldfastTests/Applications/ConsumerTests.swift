@@ -20,4 +20,24 @@ import TimeTestKit
             }
         }
     }
+
+    @Test func `a transaction for messages that are committed already fails`() async throws {
+        try await withTestServer { client in
+            let topic = client.topic("orders")
+            try await topic.configure()
+            try await topic.publish(["a", "b"] as [Value])
+            try await topic.withConsumer("counter", timeToLive: .seconds(600)) { consumer in
+                let write = { try await failure { try await consumer.commit { $0.put("done", "again") } }?.code }
+                #expect(try await write() == .failedPrecondition)
+                _ = try await consumer.next(atMost: 1)
+                try await consumer.commit { $0.put("done", "a") }
+                #expect(try await write() == .failedPrecondition)
+                _ = try await consumer.next(atMost: 1)
+                try await consumer.commit()
+                #expect(try await write() == .failedPrecondition)
+                try await consumer.commit()
+            }
+            #expect(try await client.pairs(.key("done")) == ["done=a"])
+        }
+    }
 }
