@@ -60,12 +60,17 @@ public final class Consumer: Sendable {
             )
         }
         state.withLock { $0.hasRead = true }
-        while let batch = try await read(atMost: count) {
-            if !state.withLock({ $0.hasPosition }) { try await commits.commit(batch[0].offset) }
+        if !state.withLock({ $0.hasPosition }) {
+            // The message stays in the reader, because this commit can fail, and the work can then call again.
+            guard let oldest = try await read({ try await reader.peek() }) else { return nil }
+            try await commits.commit(oldest.offset)
+            state.withLock { $0.hasPosition = true }
+        }
+        while let batch = try await read({ try await reader.nextBatch(atMost: count, counting: share.isOwn) }) {
             let (own, end) = (batch.filter(share.isOwn), batch[batch.count - 1].offset + 1)
             let first = state.withLock { state in
                 let first = state.uncommitted?.lowerBound ?? own.first?.offset
-                (state.uncommitted, state.hasPosition) = (first.map { $0..<end }, true)
+                state.uncommitted = first.map { $0..<end }
                 return first
             }
             for message in batch.prefix(while: { $0.offset < first ?? end }) { commits.skipped(message) }
@@ -77,16 +82,12 @@ public final class Consumer: Sendable {
         return nil
     }
 
-    private func read(atMost count: Int) async throws -> [Message]? {
+    /// Returns nil when the work has to stop.
+    private func read<Content>(_ body: () async throws -> Content) async throws -> Content? {
         guard !stop.isSet else { return nil }
         let client = share.topic.client
         let result = await client.run(
-            {
-                try await client.run(
-                    { try await reader.nextBatch(atMost: count, counting: share.isOwn) },
-                    until: { [share] in await share.reset() }
-                ).get()
-            },
+            { try await client.run(body, until: { [share] in await share.reset() }).get() },
             until: { [stop] in
                 await stop.wait()
                 return stop.isSet ? HoldfastError(.cancelled, .notApplied, "the consumer stops") : nil

@@ -117,6 +117,15 @@ final class MessageReader: Sendable {
 
     func nextOfLastResponse() -> Message? { ready.withLock { $0.popFirst() }.map(Message.init) }
 
+    /// Waits for the next message, and leaves it in the reader.
+    func peek(isolation: isolated (any Actor)? = #isolation) async throws(HoldfastError) -> Message {
+        while true {
+            if let next = ready.withLock({ $0.first }) { return Message(next) }
+            let received = try await stream.next()
+            ready.withLock { $0 = received[...] }
+        }
+    }
+
     /// Waits for one message, and adds those that have arrived, up to ``Topic/batchBytesMax``.
     ///
     /// - Parameter counts: whether a message counts for `most`.

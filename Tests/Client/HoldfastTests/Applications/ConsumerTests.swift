@@ -21,6 +21,30 @@ import TimeTestKit
         }
     }
 
+    @Test func `a new consumer keeps its first batch if the commit of its position is cancelled`() async throws {
+        try await TestServer.run { server in
+            let commits = Record<String>()
+            var configuration = try HoldfastClient.Configuration.forTests(server.endpoint)
+            configuration.hooks.trace = { method in
+                guard method.hasSuffix("/Commit") else { return nil }
+                if commits.all.isEmpty { withUnsafeCurrentTask { $0?.cancel() } }
+                commits.add(method)
+                return nil
+            }
+            try await HoldfastClient.connected(with: configuration) { client in
+                let topic = client.topic("orders")
+                try await topic.configure()
+                try await topic.publish(["a", "b"] as [Value])
+                try await topic.withConsumer("counter", timeToLive: .seconds(600)) { consumer in
+                    let cancelled = Task { try await consumer.next(atMost: 1) }
+                    await #expect(throws: (any Error).self) { try await cancelled.value }
+                    let batch = try await consumer.next(atMost: 1)
+                    #expect(batch?.map(\.value) == ["a"])
+                }
+            }
+        }
+    }
+
     @Test func `a transaction for messages that are committed already fails`() async throws {
         try await withTestServer { client in
             let topic = client.topic("orders")
