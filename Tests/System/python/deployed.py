@@ -167,6 +167,29 @@ def test_all_sessions(holdfast, holdfast_cluster):
     holdfast.campaign("boss", "", lead, ttl=600)
     assert len(set(terms)) == 2
 """
+EARLIER_CLIENTS = """
+import asyncio, os, pytest
+from holdfast_client import AsyncClient, Client, InvalidRequest
+
+earlier, for_tasks, named = Client(), AsyncClient(), Client(os.environ["HOLDFAST_ENDPOINTS"])
+earlier.put("jobs/real", "data")
+
+def clean_up():
+    earlier.delete("jobs/", prefix=True)
+
+def test_unchanged(holdfast):
+    for call in [clean_up, lambda: asyncio.run(for_tasks.delete("jobs/real"))]:
+        with pytest.raises(InvalidRequest, match="before the test"):
+            call()
+    assert named.get("jobs/real")
+
+def test_replaced(holdfast, monkeypatch):
+    monkeypatch.setitem(globals(), "earlier", holdfast)
+    clean_up()
+
+def test_without_the_fixture():
+    assert earlier.get("jobs/real")
+"""
 
 
 def cluster_variables(endpoints: str) -> dict[str, str]:
@@ -246,15 +269,25 @@ def test_stall(lab: Lab) -> None:
     expect("it has written nothing", member.get("result"), None)
 
 
-def test_fixtures(lab: Lab) -> None:
-    blocks = re.findall(r"(?ms)^```python\n(.*?)^```$", (ROOT / TESTS_PAGE).read_text(encoding="utf-8"))
-    Path("test_job.py").write_text("\n".join([SLOW_CLOCK, FIXTURES, *blocks]), encoding="utf-8")
+def run_pytest(lab: Lab, tests: list[str], variables: dict[str, str]) -> str:
+    Path("test_job.py").write_text("\n".join([SLOW_CLOCK, *tests]), encoding="utf-8")
     # Otherwise pytest looks for settings in the folders above.
     Path("pytest.ini").touch()
     words = [sys.executable, "-m", "pytest", "-q", "-p", "holdfast_client.testing", "--basetemp=temporary"]
     words.append("--strict-markers")
-    output = run(*words, environment={"HOLDFAST_PROGRAM": str(lab.holdfast)})
+    return run(*words, environment={"HOLDFAST_PROGRAM": str(lab.holdfast), **variables})
+
+
+def test_fixtures(lab: Lab) -> None:
+    blocks = re.findall(r"(?ms)^```python\n(.*?)^```$", (ROOT / TESTS_PAGE).read_text(encoding="utf-8"))
+    output = run_pytest(lab, [FIXTURES, *blocks], {})
     expect("each test has an empty cluster, whose sessions and members it can end", "6 passed" in output)
+
+
+def test_fixtures_and_earlier_clients(lab: Lab) -> None:
+    member = lab.member().start()
+    output = run_pytest(lab, [EARLIER_CLIENTS], cluster_variables(member.endpoint))
+    expect("no test changes the developer's cluster", ("3 passed" in output, member.get("jobs/real")), (True, "data"))
 
 
 def run_examples(lab: Lab, python: str, environment: dict[str, str]) -> None:

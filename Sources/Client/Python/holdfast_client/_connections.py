@@ -165,6 +165,8 @@ class Connections:
         self.configuration, self.runtime = configuration, runtime
         self._local, self.history = runtime.local(), OwnHistory()
         self.directory, self.majority = Directory(configuration.endpoints, runtime), Majority(runtime.now)
+        #: Raises if no request may go to these endpoints now.
+        self.check_endpoints: Callable[[], None] = lambda: None
 
     @property
     def state(self) -> State:
@@ -183,6 +185,7 @@ class Connections:
 
     async def connect(self, retries: Retries, login: str, seconds: float, check: Check, spare: int = 0) -> Exchange:
         """`seconds` limits connecting, and then the vote on the cluster. `spare` idle connections stay idle."""
+        self.check_endpoints()
         idle = link = self.state.idle.take(retries.address, retries.accepts, self.runtime.now(), spare)
         if not link:
             silence = Silence(retries.address, self.runtime.now(), patience=retries.patience)

@@ -15,6 +15,7 @@ from typing import Any, cast
 
 from ._cluster import Cluster, log
 from ._core import Core
+from ._isolation import check_of_endpoints
 from ._runtime import Signal, Task, clock, is_ready, keep_alive
 from ._settings import Configuration, Settings
 from ._threads import EventWaiter, ThreadRuntime, look_up, run_blocking
@@ -37,6 +38,7 @@ class AsyncClient(Core):
         """`settings` may be just the endpoints, separated by commas."""
         given = settings if isinstance(settings, Settings) else Settings(settings)
         super().__init__(_Cluster(Configuration(given)))
+        self._cluster.check_endpoints = check_of_endpoints(given)
 
     async def __aenter__(self) -> "AsyncClient":
         return self

@@ -14,6 +14,7 @@ from ._facades import Cache, Follower, Transaction
 from ._feeds import Writes
 from ._groups import KeyOfMessage, PartitionConsumer
 from ._holds import Hold
+from ._isolation import check_of_endpoints
 from ._keys import Condition, Delete, Event, KeyValue, Listing, Put, Reader
 from ._locks import HeldLock
 from ._partitions import Partition
@@ -184,6 +185,7 @@ class Client:
         """`settings` may be just the endpoints, separated by commas. The first call connects."""
         given = settings if isinstance(settings, Settings) else Settings(settings)
         self._core = Core(Cluster(Configuration(given), ThreadRuntime()))
+        self._core._cluster.check_endpoints = check_of_endpoints(given)
 
     def __enter__(self) -> "Client":
         return self

@@ -20,6 +20,7 @@ import pytest
 
 from . import Client, Hold, NotFound, Session, Settings, Unavailable
 from ._calls import Call
+from ._isolation import isolated_test
 from ._threads import run_blocking
 from ._wire import JSON, member_id
 
@@ -133,8 +134,9 @@ def pytest_configure(config: pytest.Config) -> None:
 def holdfast_cluster(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[LocalCluster]:
-    """An empty cluster for one test. HOLDFAST_ENDPOINTS names it, so `Client()` uses it too.
+    """An empty cluster for one test. HOLDFAST_ENDPOINTS names it, so a new `Client()` uses it too.
 
+    A `Client()` from before the test would use another cluster, so its calls raise InvalidRequest.
     It has one member, unless the test has a mark such as `@pytest.mark.holdfast(members=3)`.
     """
     program = shutil.which(os.environ.get("HOLDFAST_PROGRAM", "holdfast"))
@@ -147,7 +149,7 @@ def holdfast_cluster(
     for name in [name for name in os.environ if name.startswith(_PREFIXES)]:
         monkeypatch.delenv(name)
     folder = tmp_path_factory.mktemp("holdfast")
-    with contextlib.ExitStack() as resources:
+    with isolated_test(), contextlib.ExitStack() as resources:
         cluster = LocalCluster(program, folder, size, resources)
         monkeypatch.setenv("HOLDFAST_ENDPOINTS", cluster.endpoints)
         try:

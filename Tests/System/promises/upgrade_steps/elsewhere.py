@@ -24,6 +24,7 @@ IN_OTHER_TESTS = {
     "endpoints of separate clusters": ("System/python/restores.py", "def test_endpoints_of_separate_clusters("),
     "`after=listing.revision`": ("System/python/cursors.py", "def test_mutations("),
     "`Condition.unchanged`": ("System/python/cursors.py", "def test_transactions("),
+    "the pytest fixtures": ("System/python/deployed.py", "def test_fixtures_and_earlier_clients("),
     "`cluster demo`": ("System/operations/cluster.py", "def test_demo("),
 }
 
