@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import logging
+import sys
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -200,6 +201,25 @@ def test_stop_uses_no_attempt(lab: Lab) -> None:
             with raises("an interrupt ends the worker", KeyboardInterrupt):
                 holdfast.work("q", interrupt, ttl=TTL)
             expect("only errors count", work_on(holdfast, 1, broken, retry_delay=0), [f"job/{number}"])
+
+
+def test_stopped_and_exiting_functions(lab: Lab) -> None:
+    with connect(lab.member(LONG_LEASES).start()) as holdfast:
+        holdfast.enqueue("q", "job")
+        (stopped := threading.Event()).set()
+
+        def wait(item: QueueItem) -> None:
+            with holdfast.lock("smtp", stop=stopped, ttl=TTL):
+                pass
+
+        work_on(holdfast, 1, wait, attempts=1)
+        expect("a stopped wait uses no attempt", holdfast.queue_status("q"), QueueStatus(1, 0, 0))
+        with raises("an exit ends the worker", SystemExit):
+            work_on(holdfast, 1, lambda _: sys.exit(), attempts=1)
+        expect("nor does an exit after the stop", holdfast.queue_status("q"), QueueStatus(1, 0, 0))
+        with raises("also without a stop", SystemExit):
+            holdfast.work("q", lambda _: sys.exit(2), attempts=1, ttl=TTL)
+        expect("that one does", [item.reason for item in holdfast.failed_items("q")], ["SystemExit: 2"])
 
 
 def test_shared_with_the_command(lab: Lab) -> None:

@@ -8,7 +8,7 @@ from ._cluster import log
 from ._holds import RESTARTING
 from ._locks import HeldLock, Locks
 from ._runtime import Backoff
-from ._stop import Stop, is_stopped
+from ._stop import Stop, ends_in_order, is_stopped
 from ._wire import Bytes
 from .errors import Stopped
 
@@ -59,8 +59,8 @@ class Campaigns(Locks):
                 async with block() as hold:
                     has_begun = True
                     return await _blaming_loss(hold, work)
-            except Stopped:
-                if not is_stopped(stop):
+            except Stopped as error:
+                if not ends_in_order(error, stop):
                     raise
             except RESTARTING as error:
                 # Before the work, only the token of an enclosing block or of the parent process can be stale.

@@ -15,9 +15,9 @@ from ._keys import Keys, _Watch
 from ._routing import PartitionTable
 from ._runtime import Backoff, Interrupter, cancellations
 from ._scopes import work_for
-from ._stop import POLL_SECONDS, Never, Stop
+from ._stop import POLL_SECONDS, Never, Stop, ends_in_order
 from ._wire import JSON, Bytes
-from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Stopped, Unavailable
+from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Unavailable
 
 _PARTITIONS = "/holdfast/v1/partitions"
 _TABLE = f"{_PARTITIONS}/table"
@@ -266,7 +266,7 @@ class _Member:
 
     def _record(self, error: BaseException, partition: Partition) -> None:
         """An error of the work ends this session's worker. `join` decides what follows."""
-        if isinstance(error, Stopped) and partition.stopped.is_set():
+        if ends_in_order(error, partition.stopped):
             return
         earlier: BaseException | None = error
         while earlier and isinstance(earlier, cancellations(LockLost)):

@@ -16,7 +16,7 @@ from ._holds import RESTARTING, Hold, Session, check_of, process_label
 from ._keys import Delete, Enqueue, Put
 from ._locks import _WATCH_DELAY, Locks
 from ._runtime import Backoff, cancellations
-from ._stop import POLL_SECONDS, Stop, is_stopped
+from ._stop import POLL_SECONDS, Stop, ends_in_order, is_stopped
 from ._turns import begin_lasting, end_lasting
 from ._wire import JSON, Bytes
 from .errors import HoldfastError, LimitReached, LockLost, NotFound, Outcome, Unavailable
@@ -220,10 +220,18 @@ class _Worker:
                 await self._run(item, _wire.to_bytes(f"{self.queue}.taken/") + _wire.data(named, "id"))
                 await self._complete(session, item, named)
             except BaseException as error:
+                if isinstance(error, SystemExit) and not is_stopped(self.stop):
+                    # Otherwise an item that makes each worker exit would stay the oldest for ever.
+                    with contextlib.suppress(HoldfastError):
+                        if item.valid:
+                            await self._fail(session, item, named, f"SystemExit: {error}")
+                    raise
                 if isinstance(error, UnfitProcess) or not isinstance(error, Exception):
                     if item.valid:
                         await self._give_back(session, named)
                     raise
+                if ends_in_order(error, self.stop):
+                    return await self._give_back(session, named)
                 self.client._check(session)()
                 log.warning("attempt %d of %s has failed", item.attempt, item.name, exc_info=error)
                 await self._fail(session, item, named, f"{type(error).__name__}: {error}")
@@ -300,7 +308,8 @@ class Queues(Locks):
             holdfast.work("mail", send)
 
         An item is complete when `process` returns. If it raises an exception, or this program fails, the item is tried
-        again. After a cancellation, KeyboardInterrupt or SystemExit it comes back at once, and keeps its attempts.
+        again. It comes back at once, and keeps its attempts, after a cancellation or KeyboardInterrupt, and after
+        Stopped or SystemExit once `stop` is set.
 
         attempts: after so many the item moves to the failed items, with its last error.
         retry_delay: the seconds after each error. By default the pauses double, from 1 to 30 seconds.

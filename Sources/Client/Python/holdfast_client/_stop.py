@@ -27,6 +27,11 @@ def is_stopped(stop: Stop | None) -> bool:
     return stop is not None and stop.is_set()
 
 
+def ends_in_order(error: BaseException, stop: Stop | None) -> bool:
+    """Whether work that has raised this error has followed its `stop`, and has not failed."""
+    return isinstance(error, Stopped) and is_stopped(stop)
+
+
 def check_of_stop(stop: Stop | None, title: str) -> Check:
     def check() -> float:
         if is_stopped(stop):
