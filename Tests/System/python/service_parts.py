@@ -12,6 +12,7 @@ from client import TTL, command, connect, members, raises, wait_for_waiter
 from holdfast_client import (
     AsyncClient,
     Conflict,
+    Delete,
     Enqueue,
     Event,
     InvalidRequest,
@@ -293,6 +294,21 @@ def test_rebuild_that_returns_writes(lab):
         with raises("they are not dropped in silence", InvalidRequest):
             holdfast.follow_feed("f", "d/", rebuild=rebuild, apply=len, stop=stop, ttl=TTL)
     expect("the feed has no position", member.get("holdfast/feeds/f"), None)
+
+
+def test_feed_replaces_a_prefix(lab):
+    holdfast, stop = connect(start(lab.member())), threading.Event()
+
+    def rebuild(_):
+        holdfast.transaction([], [Put(key, "old") for key in ["d/1", "i/a", "i/b", "i/c", "i0"]])
+
+    def apply(_):
+        stop.set()
+        return [Put("i/d", "early"), Delete("i/", prefix=True), Put("i/b", "new"), Put("i/", "new")]
+
+    holdfast.follow_feed("f", "d/", rebuild=rebuild, apply=apply, stop=stop, ttl=TTL)
+    index = [(found.key, found.text) for found in holdfast.get_prefix("i")]
+    expect("the last write of each key counts", index, [(b"i/", "new"), (b"i/b", "new"), (b"i0", "old")])
 
 
 def test_feed(lab):

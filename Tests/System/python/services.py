@@ -8,7 +8,7 @@ import threading
 from unittest import mock
 
 from cursors import new_client
-from holdfast_client import Stopped, _campaigns, _entries, _feeds, _following, _keys, _transactions
+from holdfast_client import Delete, Put, Stopped, _campaigns, _entries, _feeds, _following, _keys, _transactions, _wire
 from service_runs import EVENTS, CacheRun, CampaignRun, FeedRun, Run, TableRun, TransactionRun
 from simulated import SEEDS, without_header
 
@@ -113,6 +113,30 @@ def test_positions(_):
         expect(f"the position {text!r}", (position.decode(text.encode()), expected.encode()), (expected, text))
     expect("one of release 0.3.0", position.decode(b"7 6b 6c @00000001000000ff").cursor, "ff-0-0")
     expect("others are none", {position.decode(text) for text in [b"", b"7", b"7 6 6c", b"x 6b 6c", b"\xff"]}, {None})
+
+
+def test_last_write_of_each_key(_):
+    keys = [b"\0", b"a", b"a/", b"a/1", b"a/1\0", b"a/2", b"a0", b"\xff", b"\xff\xff"]
+    choices = [Delete(prefix, prefix=True) for prefix in [b"", b"a/", b"a/1", b"\xff"]]
+    choices += [Delete(b"a/1"), Put(b"a/1", "other"), *(Put(key, "new") for key in keys[::2] + keys[3:4])]
+
+    def touched(write):
+        if isinstance(write, Put):
+            return [write.key]
+        start, end = (_wire.data(write._message()["request_delete_range"], name) for name in ["key", "range_end"])
+        return [key for key in keys if key == start or (key > start and (end == b"\0" or key < end))]
+
+    def result(writes):
+        return {key: getattr(write, "value", None) for write in writes for key in touched(write)}
+
+    def is_right(writes):
+        last = _feeds.last_of_each_key(writes)
+        written = [key for write in last for key in touched(write)]
+        is_valid = all(written.count(write.key) == 1 for write in last if isinstance(write, Put))
+        return is_valid and result(last) == result(writes)
+
+    wrong = [writes for writes in itertools.product(choices, repeat=3) if not is_right(writes)]
+    expect("one transaction has the effect of the writes in their order", wrong[:1], [])
 
 
 def test_mutations(_):

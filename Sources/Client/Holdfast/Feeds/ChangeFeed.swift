@@ -261,19 +261,45 @@ extension HoldfastClient {
 
 extension Transaction.Operations {
     /// A batch may change a key several times, and so may the operations derived from it. A transaction may write each
-    /// key only once.
+    /// key only once; only its deletions may overlap.
     fileprivate mutating func keepLastWriteOfEachKey() {
         #if Mutations
             let isReversed = requests.count > 1 && hasMutation(.feedKeepsFirstWrite)
             if isReversed { requests.reverse() }
         #endif
-        var written: Set<[UInt8]> = []
-        requests = requests.reversed().filter { operation in
+        var (last, written, puts, deleted) = ([RequestOp](), Set<[UInt8]>(), [Key](), [KeyRange]())
+        func isLast(_ key: [UInt8]) -> Bool {
+            !deleted.contains { $0.contains(Key(key)) } && written.insert(key).inserted
+        }
+        for operation in requests.reversed() {
             switch operation.request {
-            case .put(let put): written.insert(put.key).inserted
-            case .deleteRange(let deletion) where deletion.rangeEnd.isEmpty: written.insert(deletion.key).inserted
-            default: true
+            case .put(let put):
+                guard isLast(put.key) else { continue }
+                puts.append(Key(put.key))
+                last.append(operation)
+            case .deleteRange(let deletion) where deletion.rangeEnd.isEmpty:
+                if isLast(deletion.key) { last.append(operation) }
+            case .deleteRange(let deletion):
+                deleted.append(KeyRange(start: deletion.key, end: deletion.rangeEnd))
+                var parts = Self()
+                for part in deleted[deleted.count - 1].without(puts) { parts.delete(part) }
+                last += parts.requests.reversed()
+            default: last.append(operation)
             }
-        }.reversed()
+        }
+        requests = last.reversed()
+    }
+}
+
+extension KeyRange {
+    /// The parts of this range that lie around the keys. Keys up to the byte 1 stay in it, because such ends of
+    /// a range have other meanings.
+    fileprivate func without(_ keys: [Key]) -> [KeyRange] {
+        var (parts, first) = ([KeyRange](), start)
+        for key in keys.filter({ contains($0) && $0 > Key([1]) }).sorted() {
+            if first != key.bytes { parts.append(KeyRange(start: first, end: key.bytes)) }
+            first = key.bytes + [0]
+        }
+        return first == end ? parts : parts + [KeyRange(start: first, end: end)]
     }
 }

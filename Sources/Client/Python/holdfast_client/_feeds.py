@@ -3,6 +3,7 @@
 import contextlib
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from dataclasses import dataclass
 from types import GeneratorType
 from typing import NamedTuple
 
@@ -78,14 +79,41 @@ def first_batch(events: list[Event], size: int, may_divide: bool) -> list[Event]
     return whole or (events[:size] if may_divide else [event for event in events if event.revision == beyond])
 
 
+@dataclass(frozen=True)
+class _DeleteRange(Delete):
+    """Deletes from `key` to before `end`."""
+
+    end: bytes = b""
+
+    def _keys(self) -> JSON:
+        return {"key": _wire.encode(self.key), "range_end": _wire.encode(self.end)}
+
+
+def _around(deletion: Delete, kept: list[bytes]) -> list[Delete]:
+    """Deletions of the same range without these keys, which are in it."""
+    start, end = (_wire.data(deletion._keys(), name) for name in ["key", "range_end"])
+    bounds = zip([start, *(key + b"\0" for key in sorted(kept))], [*sorted(kept), None], strict=True)
+    return [_DeleteRange(first, end=beyond or end) for first, beyond in bounds if first != beyond]
+
+
 def last_of_each_key(writes: Writes) -> list[Put | Delete]:
-    """A batch may change a key several times, and so may what is derived from it. A transaction cannot."""
-    last: dict[tuple[bytes, bool], Put | Delete] = {}
-    for write in writes or ():
+    """A batch may change a key several times, and so may what is derived from it. A transaction cannot.
+
+    Only its deletions may overlap.
+    """
+    last, later, prefixes = list[Put | Delete](), dict[bytes, Put | Delete](), tuple[bytes, ...]()
+    for write in reversed(list(writes or ())):
         if not isinstance(write, Put | Delete):
             raise TypeError("`apply` must return None, or only Put, Delete and Enqueue")
-        last[_wire.to_bytes(write.key), isinstance(write, Delete) and write.prefix] = write
-    return list(last.values())
+        if (key := _wire.to_bytes(write.key)).startswith(prefixes):
+            continue
+        if isinstance(write, Delete) and write.prefix:
+            prefixes += (key,)
+            last += _around(write, [put for put in later if put.startswith(key) and isinstance(later[put], Put)])
+        elif key not in later:
+            later[key] = write
+            last.append(write)
+    return last[::-1]
 
 
 def _has_writes(result: object) -> bool:

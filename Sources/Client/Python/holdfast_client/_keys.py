@@ -164,11 +164,14 @@ class Delete:
     def __post_init__(self) -> None:
         _wire.require_bytes(self.key)
 
+    def _keys(self) -> JSON:
+        return _wire.key_range(self.key, self.prefix)
+
     def _message(self) -> JSON:
-        return {"request_delete_range": _wire.key_range(self.key, self.prefix)}
+        return {"request_delete_range": self._keys()}
 
     def _encoded(self) -> bytes:
-        keys = _wire.key_range(self.key, self.prefix)
+        keys = self._keys()
         return _wire.field(3, _wire.field(1, _wire.data(keys, "key")) + _wire.field(2, _wire.data(keys, "range_end")))
 
 

@@ -105,6 +105,20 @@ import TimeTestKit
         }
     }
 
+    @Test func `a commit can delete a prefix and put keys below it`() async throws {
+        try await withTestServer { client in
+            for key in ["i/a", "i/b", "i/c", "i0"] { try await client.put(key, "old") }
+            let feed = client.changeFeed("f", of: .prefix("d/"))
+            try await feed.commit(try await feed.snapshot()) {
+                $0.put("i/d", "early")
+                $0.delete(.prefix("i/"))
+                $0.put("i/b", "new")
+                $0.put("i/", "new")
+            }
+            #expect(try await client.pairs(.prefix("i")) == ["i/=new", "i/b=new", "i0=old"])
+        }
+    }
+
     @Test func `a revision of any size takes effect once, also if the follower fails in the middle of it`() async throws
     {
         struct Crash: Error {}
