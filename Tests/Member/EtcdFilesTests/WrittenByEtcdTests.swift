@@ -132,6 +132,7 @@ import Testing
             #expect(state.leases[LeaseID(7)]?.deadline == ours.time + 1_500_000_000)
             #expect(state.leases.attached.keys(of: LeaseID(7)) == [bytes("leased")])
         }
+        #expect([raised, same].map { $0.leases[LeaseID(7)]?.isBroken } == [true, false])
         #expect(raised.view.compacted.number == 4 + 1 << 40)
         #expect(same.revision == ours.revision && same.view.compacted == ours.view.compacted)
         #expect(Set([raised.hash, same.hash, try ours.restored(from: digest, raisedBy: 0).hash]).count == 3)

@@ -438,3 +438,17 @@ def test_mirror_of_a_full_queue(lab: Lab) -> None:
     second.member.stop()
     second.member.start("--force-new-cluster")
     expect("no later history denies a write", "not applied" in second("holdfast outcome first 2>&1 || true"), False)
+
+
+def test_leases_of_an_older_etcd_backup(lab: Lab) -> None:
+    sh = Shell(lab.member(server=programs.etcd_3_5()).start())
+    for lease, seconds in [(7, 3600), (8, 15)]:
+        sh.member.call("lease/grant", ID=lease, TTL=seconds)
+        sh.member.put(f"lease/{lease}", "value", lease)
+    sh("holdfast snapshot save etcd.db")
+    Shell(lab.cluster(1).restore("etcd.db", "--keep-revisions").start()[0])("holdfast lease keep-alive --once 7")
+    sh = Shell(lab.cluster(1).restore("etcd.db").start()[0])
+    # Its client may have taken a lock after the backup.
+    sh.fails("holdfast lease keep-alive --once 7", "expired or revoked")
+    wait_until("a key ends with its TTL", lambda: sh.member.get("lease/8") is None)
+    expect("and not before", sh.member.get("lease/7"), "value")

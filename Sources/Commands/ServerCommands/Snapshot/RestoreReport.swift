@@ -23,6 +23,7 @@ struct RestoreReport {
         let leases =
             options.keepsLeases(of: stored.contents.source)
             ? "leases start with their full TTL (\(restored.leases.count) of them)"
+                + (options.keepsRevisions ? "" : ", and cannot be renewed")
             : restored.leases.count == 0
                 ? "leases have expired"
                 : "the leases of clients have expired, and those of keys with a TTL go on (\(restored.leases.count) of them)"

@@ -42,7 +42,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         static let keepsRevisions = Flag(
             "keep-revisions",
             "keep revisions, history and leases; only if the old cluster took no write after the backup")
-        static let expiresLeases = Flag("expire-leases", "delete the leases of an etcd snapshot too, with their keys")
+        static let expiresLeases = Flag("expire-leases", "delete the leased keys of an etcd snapshot at once")
         static let keepsRegistries = Flag(
             "keep-registries",
             "if etcd has run on a Holdfast backup and changed keys: keep the topics, unique names, partitions and fenced locks of that backup"
@@ -80,7 +80,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 Run it for each member with the same FILE, flags and --initial-cluster. Then start `holdfast serve` with the same --config-file, or --name, --data-dir and --initial-… flags.
                 FILE may be a --backup-directory; access that was revoked in its later files stays revoked.
 
-                Revisions, sequences and offsets jump ahead, so that none is used twice. Leases of a Holdfast backup are deleted with their keys; those of etcd start with their full TTL.
+                Revisions, sequences and offsets jump ahead, so that none is used twice. No client can renew its lease. Its keys are deleted, but those of an etcd snapshot only after their TTL.
                 Request IDs that were used after the backup are forgotten.
                 """,
             flags: flags,
@@ -166,7 +166,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         }
     }
 
-    /// etcd's restore keeps leases, and its users rely on that. Ours ends them, because a lock may have changed hands since.
+    /// etcd does not record which leases only give a key a TTL, so all its leased keys stay for that time.
     func keepsLeases(of source: BackupFile.Source) -> Bool {
         keepsRevisions || (source != .holdfast && !expiresLeases)
     }

@@ -21,8 +21,9 @@ extension CoordinationState {
     /// - The revision is higher by at least `raise`. The first leader raises it further with its ``TimeOfDay``, so the
     ///   state has this release's feature level. Nothing before that revision can be read or watched.
     /// - Auth tokens are removed.
-    /// - Unless `keepingLeases`, the leases of clients have ended. The keys that were attached to them are deleted, and
-    ///   their lock delays, quarantines and a ``Recovery`` begin.
+    /// - No client can renew its lease, because it may hold something that the backup lacks. A ``Recovery`` begins.
+    /// - Unless `keepingLeases`, those leases have ended. The keys that were attached to them are deleted, and their
+    ///   lock delays and quarantines begin. Otherwise they are broken, and their keys stay for the full TTL.
     /// - A key with a TTL depends on no client, and keeps the time that it had left.
     ///
     /// See ``restoredAtSameRevision(from:)`` for everything else.
@@ -59,7 +60,7 @@ extension CoordinationState {
         hash.add(UInt64(bitPattern: (first ?? revision).number))
         var new = NewHistory(keys: view, raisedTo: first)
         if keepingLeases, leases.count > 0 { hash.add(UInt64(leases.count)) }
-        if !keepingLeases { new.recoveryMilliseconds = history.longestHoldMilliseconds }
+        if first != nil { new.recoveryMilliseconds = history.longestHoldMilliseconds }
         var table = LeaseTable(grants: leases.grants)
         for (id, lease) in leases.byDeadline where keepingLeases || lease.endsWithKeys {
             #if Mutations
@@ -68,6 +69,7 @@ extension CoordinationState {
             var kept = lease
             if !lease.endsWithKeys {
                 (kept.deadline, kept.isDeferred) = (Lease.deadline(lease.timeToLive, from: time), false)
+                if first != nil { kept.isBroken = true }
             }
             table.insert(id, kept)
         }

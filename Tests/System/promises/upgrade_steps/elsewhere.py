@@ -13,6 +13,7 @@ IN_OTHER_TESTS = {
     "`upgrade finish` with another release": (UPGRADE, "def test_from_681333c0("),
     "`holdfast gateway`": ("Member/ServerTests/Forwarding/ForwardingTests.swift", '"--trusted-ca-file=/ca"'),
     "from a member with a CORRUPT alarm": ("System/etcd/files/check.py", "def corrupt_alarm("),
+    "must keep their leases": ("System/promises/copies.py", "def test_leases_of_an_older_etcd_backup("),
     "you run a mirror": (UPGRADE, "def test_positions_from_level_5_continue("),
     "you run `make-mirror`": ("System/promises/released.py", "def test_make_mirror_continues_at_the_rev("),
     "to exit at an outage": ("System/promises/make_mirror.py", "def test_waits_through_an_outage("),
