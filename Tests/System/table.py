@@ -163,7 +163,7 @@ PARTS = [
     Part("scheduled-backups", tests("operations/backups.py"), GATE, after=RELEASE,
          short=["moments", "schedule", "full_disk"]),
     Part("encrypted-backups", tests("operations/encrypted_backups.py"), GATE, after=RELEASE, needs=["age"],
-         full_size_needs=["rclone", "minio"], short=["age_reads", "change_of_keys", "misses"]),
+         full_size_needs=["rclone", "minio"], short=["age_reads", "save_keeps", "change_of_keys", "misses"]),
     Part("undo", tests("operations/undo.py"), GATE, after=RELEASE, needs=["age"],
          short=["few_keys", "during", "time", "import"]),
     Part("certificates", tests("operations/certificates.py"), GATE, after=RELEASE, needs=["age", "openssl", "ip"]),

@@ -93,6 +93,20 @@ def test_age_reads_ours_and_we_read_its(lab: Lab) -> None:
         expect(f"an empty key gives no plain backups: {done.stderr.strip()}", "public keys" in done.stderr)
 
 
+def test_save_keeps_an_encrypted_file(lab: Lab) -> None:
+    lost, empty, key = lab.member().start(), lab.member().start(), ["--recipient", new_key("key")]
+    lost.put("key", MARKER)
+    save = [lab.holdfast, "snapshot", "save"]
+    run(*save, "nightly", *key, "--endpoints", lost.endpoint)
+    only_copy = Path("nightly").read_bytes()
+    for flags in [key, []]:
+        done = attempt(*save, "nightly", *flags, "--endpoints", empty.endpoint)
+        expect(f"the file stays: {done.stderr.strip()}",
+               (done.returncode, "a new name" in done.stderr, Path("nightly").read_bytes() == only_copy),
+               (1, True, True))
+    run(*save, "nightly-2", *key, "--endpoints", empty.endpoint)
+
+
 def test_moments_across_a_change_of_keys(lab: Lab) -> None:
     old, new = new_key("old"), new_key("new")
     both = ["--identity", "old,new"]

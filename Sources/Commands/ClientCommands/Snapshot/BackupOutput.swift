@@ -11,7 +11,7 @@ internal import MVCC
 
 /// Writes a backup that arrives in pieces to a file.
 enum BackupOutput {
-    /// An existing file is replaced atomically, once the backup is complete and durable, its SHA-256 is correct, and it is not older than that file.
+    /// An existing file is replaced atomically, once the backup is complete and durable, its SHA-256 is correct, and it is known not to be older than that file.
     /// Otherwise the file is unchanged.
     ///
     /// - Parameter download: passes each piece to its argument. The last piece is the hash of the others.
@@ -30,6 +30,8 @@ enum BackupOutput {
             throw CommandError(
                 "\(path.printable) is a directory, link, pipe or device. Name a regular file. Nothing was changed.")
         }
+        // Rejects an encrypted file before the download.
+        _ = try position(ofFile: path)
         removeAbandoned(of: stem, among: items, in: parent)
         do {
             let opened = try parent.open(temporary, .createNew)
@@ -83,14 +85,16 @@ enum BackupOutput {
         )
     }
 
-    /// Nil if there is no such file, or it is encrypted or not a backup.
+    /// Nil if there is no such file, or it is not a backup. Throws if it is encrypted.
     private static func position(ofFile path: String) throws -> BackupPosition? {
         do {
             return try position(of: AgeReader(path, identities: []))
         } catch let error as SystemError where error.errno == .noSuchFile {
             return nil
         } catch is AgeError {
-            return nil
+            throw CommandError(
+                "\(path.printable) is encrypted, so the command cannot check that it is an earlier backup of this cluster. It may be the only copy of its data, so it was not replaced. Give each encrypted backup a new name."
+            )
         }
     }
 

@@ -89,7 +89,8 @@ extension CommandWorkload {
         let identity = try AgeIdentity(secret: [UInt8](repeating: 9, count: 32))
         let encryption = worker.pickFlags([], ["--recipient", "\(identity.recipient)"])
         let isRescue = !worker.pickFlags([], [], [], ["--rescue"]).isEmpty
-        let path = isRescue ? "/rescue-\(worker.draw(below: 1 << 30))" : "/backup"
+        // A rescue replaces no file, and no backup replaces an encrypted one.
+        let path = isRescue || !encryption.isEmpty ? "/backup-\(worker.draw(below: 1 << 30))" : "/backup"
         let flags =
             encryption + (isRescue ? ["--rescue"] : [])
             + worker.pickFlags([], ["--timeout=20", "--dial-timeout=2s"], ["--ignore-alarm"])
