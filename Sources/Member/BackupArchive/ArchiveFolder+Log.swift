@@ -93,7 +93,7 @@ extension ArchiveFolder {
     }
 
     /// Returns whether the next file is needed. A file ends at its first damage.
-    private func read(
+    func read(
         _ log: LogFile, advancing reached: inout UInt64, _ goesOn: (LogChunk) throws(ArchiveError) -> Bool
     )
         throws(ArchiveError) -> Bool

@@ -4,8 +4,8 @@ public import Coordination
 internal import LinuxSystem
 
 extension ArchiveFolder {
-    private static let temporaryName = "unverified.tmp"
-    private static let pieceBytes = 1 << 20
+    static let temporaryName = "unverified.tmp"
+    static let pieceBytes = 1 << 20
 
     /// Writes a backup, reads it from the disk into a second state, compares both, and only then gives the file its name.
     ///

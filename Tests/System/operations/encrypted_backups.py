@@ -107,6 +107,28 @@ def test_save_keeps_an_encrypted_file(lab: Lab) -> None:
     run(*save, "nightly-2", *key, "--endpoints", empty.endpoint)
 
 
+def test_plain_files_are_encrypted(lab: Lab) -> None:
+    member, moments = lab.member(*SCHEDULE[:4]), {}
+    # A log file that grows, and then closed ones that a failing command has not stored.
+    for flags in [[], [*SCHEDULE[4:], "--backup-command", script(COPY)]]:
+        member.start(*flags).process.wait_for_output("backup verified")
+        revision = member.put(f"key/{len(moments)}", MARKER)
+        moments[revision] = member.keys()
+        wait_for_revision(lab, "backups", member.put("later"))
+        member.stop()
+    member.start(*flags, "--backup-recipient", new_key("key"))
+    wait_until("no file is plain", lambda: not [*Path("backups").rglob("*.backup"), *Path("backups").rglob("*.log")])
+    member.stop()
+    expect("no file has the marker", with_marker("backups"), [])
+    expect_rejected(lab, "it is encrypted. Name", "backups", "--to-revision", revision)
+    for moment, keys in moments.items():
+        expect("the key restores it", restored(lab, "backups", "--to-revision", moment, "--identity", "key"), keys)
+    os.mkdir("store")
+    member.start(*flags, "--backup-recipient", run("age-keygen", "-y", "key").strip())
+    wait_until("the command gets what it has missed", lambda: not list(Path("backups").rglob(".pending/*")))
+    expect("with that moment", restored(lab, "store/backups", "--to-revision", revision, "--identity", "key"), keys)
+
+
 def test_moments_across_a_change_of_keys(lab: Lab) -> None:
     old, new = new_key("old"), new_key("new")
     both = ["--identity", "old,new"]

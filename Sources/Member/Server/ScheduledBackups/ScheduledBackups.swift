@@ -31,17 +31,6 @@ final class ScheduledBackups {
     /// A linearizable read that took longer, as in a paused process, does not prove that the backup is current.
     private static let proofSecondsMax: Int64 = 3
 
-    /// What the threads share with the event loop.
-    private final class Shared: Sendable {
-        let isStopping = Atomic(false)
-        let runningJobs = Atomic(0)
-        let appender: Mutex<LogAppender>
-
-        init(_ folder: ArchiveFolder, closesFiles: Bool) {
-            appender = Mutex(LogAppender(folder, closesFiles: closesFiles))
-        }
-    }
-
     private enum Phase: Equatable {
         case scanning, idle, saving
         /// The folder has entries up to this index, and the member's log ends before it.
@@ -452,12 +441,22 @@ final class ScheduledBackups {
 
     @_optimize(none)
     private func prune(recording destination: String? = nil) {
-        submit(to: backupThread) { [folder, keep = settings.keep, period = schedule.period] in
+        let space = space(for: member.host.node.state)
+        submit(to: backupThread) { [shared, folder, keep = settings.keep, period = schedule.period] in
             if let destination { folder.record(destination: destination) }
             let pruned = Result { () throws(ArchiveError) in try folder.prune(keeping: keep) { period($0 - 1) } }
-            return (pruned, try? folder.backups())
-        } then: { [unowned self] (pruned: Result<Int, ArchiveError>, backups: [ArchiveFolder.Backup]?) in
+            let encrypted = Result { () throws(ArchiveError) in
+                try folder.encryptPlainFiles(space) { shared.isStopping.load(ordering: .relaxed) }
+            }
+            return (pruned, encrypted, try? folder.backups())
+        } then: {
+            [unowned self]
+            (pruned: Result<Int, ArchiveError>, encrypted: Result<Void, ArchiveError>, backups: [ArchiveFolder.Backup]?)
+            in
             (phase, stored) = (.idle, backups ?? stored)
+            if case .failure(let error) = encrypted {
+                member.log.error("cannot encrypt old backups; they stay plain", ["error": .text(error.message)])
+            }
             if case .success(let count) = pruned, count > 0 {
                 member.log.warn("deleted old files that --backup-command has not stored", ["files": .count(count)])
             } else if case .failure(let error) = pruned {

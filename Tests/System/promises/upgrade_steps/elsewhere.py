@@ -15,6 +15,8 @@ IN_OTHER_TESTS = {
     "from a member with a CORRUPT alarm": ("System/etcd/files/check.py", "def corrupt_alarm("),
     "must keep their leases": ("System/promises/copies.py", "def test_leases_of_an_older_etcd_backup("),
     "under one name": ("System/operations/encrypted_backups.py", "def test_save_keeps_an_encrypted_file("),
+    "from before `--backup-recipient`": ("System/operations/encrypted_backups.py",
+                                         "def test_plain_files_are_encrypted("),
     "you run a mirror": (UPGRADE, "def test_positions_from_level_5_continue("),
     "you run `make-mirror`": ("System/promises/released.py", "def test_make_mirror_continues_at_the_rev("),
     "to exit at an outage": ("System/promises/make_mirror.py", "def test_waits_through_an_outage("),
