@@ -136,7 +136,7 @@ enum JoinDecision: Hashable {
         let members = account.configuration.addresses
         guard members.count == list.members.count else {
             self = .notYet(
-                "member count is unequal: --initial-cluster lists \(list.members.count), the cluster has \(members.count)"
+                "member count is unequal: --initial-cluster lists \(list.members.count), the cluster has \(members.count). \(Self.remedy)"
             )
             return
         }
@@ -144,7 +144,7 @@ enum JoinDecision: Hashable {
         if let missing = members.first(where: { !listed.contains(Self.sorted($0.peerURLs)) }) {
             let urls = missing.peerURLs.joined(separator: ",")
             self = .notYet(
-                "unmatched member: the cluster has \(missing.member) at \(urls), and --initial-cluster does not list it"
+                "unmatched member: the cluster has \(missing.member) at \(urls), and --initial-cluster does not list it. \(Self.remedy)"
             )
             return
         }
@@ -159,6 +159,9 @@ enum JoinDecision: Hashable {
                 clusterID: account.clusterID, member: present.member, way: .joining,
                 configuration: account.configuration))
     }
+
+    private static let remedy =
+        "Set initial-cluster, as a flag or in the configuration file, to the list that \"holdfast member add\" has printed"
 
     private static func spelled(_ urls: [Endpoint]) -> [String] { sorted(urls.map(\.description)) }
 

@@ -99,7 +99,7 @@ extension RequestError {
         } else if unmet.contains(.current) {
             self = .memberIsLeftBehind
         } else if unmet.contains(.permissions) {
-            self = .memberIsStarting
+            self = .memberAwaitsPermissions
         } else if !unmet.isDisjoint(with: [.joined, .localData, .floor]) {
             // Wait, because the migrations and alarms in this member's state may be long outdated.
             return nil
@@ -119,6 +119,11 @@ extension RequestError {
     static let memberIsLeftBehind = RequestError(
         .unavailable, Failover.unablePrefix + "it falls behind the others, because its disk is full or hangs",
         .memberUnable)
+
+    static let memberAwaitsPermissions = RequestError(
+        .unavailable,
+        "holdfast: this member is still starting; it needs a quorum to confirm a change of access at the end of its log. Use another member, or retry. If the quorum is lost permanently, restart this member with --force-new-cluster"
+    )
 
     static let memberIsJoining = RequestError(
         .unavailable, "holdfast: \(MemberCondition.joiningText); retry later, or use another member")

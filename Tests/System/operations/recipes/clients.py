@@ -184,7 +184,7 @@ def test_client_at_starting_member(lab: Lab, message: Message) -> None:
             leader.launch().process.wait_for_output("ready to serve clients")
             return rejection(leader.get, KEY)
 
-    message.wait_for(error_after_restart)
+    expect("it names the way out without a quorum", "--force-new-cluster" in message.wait_for(error_after_restart))
     # The next leader may or may not have the entry.
     holdfast(cluster, f"auth enable {ROOT}")
     expect_works(cluster, ROOT)

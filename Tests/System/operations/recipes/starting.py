@@ -332,7 +332,8 @@ def test_join_with_short_list(lab: Lab, message: Message) -> None:
     cluster = started(lab, 2)
     member = cluster.add()
     printed = announce(member)
-    message.expect_exit(member.launch("--initial-cluster-state", "existing", among=[cluster[0], member]))
+    said = message.expect_exit(member.launch("--initial-cluster-state", "existing", among=[cluster[0], member]))
+    expect("it names the way out", "Set initial-cluster" in said)
     expect_works(member.launch(*printed).cluster)
 
 
