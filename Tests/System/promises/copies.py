@@ -109,7 +109,8 @@ def test_restore_of_earlier_moment(lab: Lab) -> None:
 def test_alarm_after_migration(lab: Lab) -> None:
     etcd, sh = lab.member(server=programs.etcd_3_5()).start(), Shell(lab.member().start())
     line = f"holdfast migrate --from {etcd.endpoint} --to"
-    sh(f"{line} {sh.member.endpoint}")
+    etcd.put("key")
+    expect("the summary", sh(f"{line} {sh.member.endpoint}").split(" at ")[0], "Migrated 1 key, 0 leases and 0 users")
     sh.fails(f"{line} {lab.member().start().endpoint} --abort", "CORRUPT alarm")
     sh(f"holdfast alarm disarm --force --endpoints {etcd.endpoint}")
     sh.fails(f"{line} {sh.member.endpoint}", "both clusters accept writes")

@@ -1,3 +1,4 @@
+internal import Arguments
 internal import Holdfast
 internal import LiveMigration
 internal import MVCC
@@ -41,13 +42,16 @@ final class MigrationProgress: Sendable {
             case .downloading: note("downloading a snapshot of etcd")
             case .resuming(let revision): note("continuing the copy after revision \(revision.number)")
             case .copying(let versions, let keys):
-                note("copying \(keys) keys with their history: \(versions) versions so far", isFrequent: true)
+                note(
+                    "copying \(CountText.text(keys, "key")) with history: \(CountText.text(versions, "version")) so far",
+                    isFrequent: true)
             case .following(let revision, let behind):
                 note("following: at revision \(revision.number), \(behind) behind", isFrequent: true)
             case .stoppingWrites:
                 state.stoppedAt = .now
                 note("stopping the writes of etcd")
-            case .comparing(let keys): note("comparing: \(keys) keys are equal", isFrequent: true)
+            case .comparing(let keys):
+                note("comparing: \(CountText.text(keys, "key is", "keys are")) equal", isFrequent: true)
             case .alarmWasSlow: state.mayCloseAgain = true
             case .sourceReopened:
                 state.stoppedAt = nil
@@ -75,9 +79,10 @@ final class MigrationProgress: Sendable {
             return ["The migration was already finished, at revision \(summary.revision.number). Stop etcd."]
         }
         return [
-            "Migrated \(counts.keys) keys, \(counts.leases) leases and \(counts.users) users at revision \(summary.revision.number). "
+            "Migrated \(CountText.text(counts.keys, "key")), \(CountText.text(counts.leases, "lease")) and "
+                + "\(CountText.text(counts.users, "user")) at revision \(summary.revision.number). "
                 + "Writes were stopped for \(Int(pause / .milliseconds(1))) ms.",
-            "The new cluster is open. Stop etcd within \(leaseGrace.components.seconds) s: it rejects writes, but still serves old values and renews leases.",
+            "The new cluster is open. Stop etcd within \(leaseGrace.components.seconds) s: it rejects writes, but still serves old values and renews leases, so after that time a lock can get a second holder.",
         ]
     }
 }

@@ -111,8 +111,9 @@ struct MigrateScenario {
         destination.user = source.user ?? destination.user
         guard let old = source.history, let new = destination.history else { return result }
         let (keys, leases) = (old.keys.list(.all, at: source.revision), old.leases(at: old.now))
+        func count(_ number: Int, _ noun: String) -> String { "\(number) \(noun)\(number == 1 ? "" : "s")" }
         let summary =
-            "Migrated \(keys.count) keys, \(leases.count) leases and \(source.user == nil ? 0 : 1) users at revision \(source.revision)."
+            "Migrated \(count(keys.count, "key")), \(count(leases.count, "lease")) and \(source.user == nil ? "0 users" : "1 user") at revision \(source.revision)."
         commands.require(result.output.hasPrefix(summary), "`migrate` must print `\(summary)`", result)
         commands.require(result.number(after: "within ") == Int64(grace ?? 300), "wrong time to stop etcd", result)
         commands.require(
