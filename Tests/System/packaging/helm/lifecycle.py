@@ -83,6 +83,8 @@ def first_start(store, client):
     for ordinal in (0, 1):
         waits_without_data(store, ordinal, 2)
         assert not store.pods[ordinal].passes("readinessProbe")
+    code, log = store.hook(manifest("impatient"), "post-install")
+    assert code == 1 and "have not formed a cluster" in log, log
     store.create(2)
     store.wait_until_ready()
     client.verify(3)
@@ -219,6 +221,8 @@ def restore(node, keys):
     copy = Release(node, manifest("restored"))
     client = Client(copy, "http", "--user", "root", "--password", password)
     client.acknowledged, client.numbers = keys, itertools.count(10**6)
+    # As in a release that has lost all volumes.
+    node.store([item for item in copy.manifest.hooks("post-install") if item["kind"] == "ConfigMap"])
     copy.create(0, 1, 2)
     copy.wait_until_ready()
     client.verify(3)
@@ -243,6 +247,25 @@ def one_member(node):
         client.verify(size)
     release.kill_all()
     passed("1 to 3 members and back, without TLS")
+
+
+def lost_all_volumes(node):
+    release = Release(node, manifest("plain-lost"))
+    release.create(0, 1, 2)
+    assert release.hook(release.manifest, "post-install")[0] == 0, "the hook after the installation failed"
+    release.kill_all()
+    for ordinal in (0, 1, 2):
+        release.lose_volume(ordinal)
+    release.create(0, 1, 2)
+    for ordinal, pod in release.pods.items():
+        wait_until(f"{pod.name} names the way out", lambda: f"delete configmap {release.name}-formed" in pod.log("prepare"))
+        assert not (release.volume(ordinal) / "data").exists(), f"{pod.name} has started a member"
+    assert release.hook(release.manifest, "post-upgrade")[0] == 0, "an upgrade without a cluster is blocked"
+    (scratch / "config-maps" / f"{release.name}-formed" / "formed").unlink()
+    release.wait_until_ready()
+    Client(release, "http").verify(3)
+    release.kill_all()
+    passed("after the loss of all volumes the pods form an empty cluster only on request")
 
 
 def protect(*flags):
@@ -363,6 +386,7 @@ def main():
     lost_majority(store, client)
     restore(node, keys)
     one_member(node)
+    lost_all_volumes(node)
     default_values(node)
     with Lab() as lab:
         as_target(node, lab, "mirror", programs.holdfast(), ["mirror", "start"], take_over)

@@ -45,9 +45,14 @@ class Manifest:
         (item,) = self.all(kind)
         return item
 
-    def config_maps(self, event=None):
-        """Those of the release, or those of its hooks for an event."""
-        return [item for item in self.all("ConfigMap") if event in self.events(item)]
+    def config_maps(self):
+        """Those that are no hooks."""
+        return [item for item in self.all("ConfigMap") if self.events(item) == [None]]
+
+    def hooks(self, event):
+        """In the order in which Helm creates them."""
+        found = [item for item in self.objects if event in self.events(item)]
+        return sorted(found, key=lambda item: int(item["metadata"]["annotations"].get("helm.sh/hook-weight", 0)))
 
     @staticmethod
     def events(item):
@@ -141,7 +146,10 @@ class Pod:
 
     def volume(self, volume):
         if "configMap" in volume:
-            return self.node.scratch / "config-maps" / volume["configMap"]["name"]
+            directory = self.node.scratch / "config-maps" / volume["configMap"]["name"]
+            if volume["configMap"].get("optional"):
+                directory.mkdir(exist_ok=True)
+            return directory
         directory = self.directory / volume["name"]
         if "secret" in volume:
             shutil.copytree(self.node.scratch / "secrets" / volume["secret"]["secretName"], directory)
@@ -318,9 +326,13 @@ class Release:
         return code, pod.log(template["spec"]["containers"][0]["name"])
 
     def hook(self, manifest, event):
-        (job,) = [item for item in manifest.all("Job") if event in manifest.events(item)]
-        self.node.store(manifest.config_maps(event))
-        return self.job(job["metadata"]["name"], job["spec"]["template"])
+        """Returns the exit code and the log of the first job that fails, or else of the last one."""
+        for item in manifest.hooks(event):
+            if item["kind"] == "ConfigMap":
+                self.node.store([item])
+            elif (result := self.job(item["metadata"]["name"], item["spec"]["template"]))[0] != 0:
+                break
+        return result
 
     def upgrade(self, manifest, between=lambda: None):
         """Changes the number of pods in Helm's order. `between` runs after the first hook."""

@@ -7,6 +7,7 @@ IN_OTHER_TESTS = {
     "runs 0.2.0 or older": (UPGRADE, "def test_older_peer_gets_a_message("),
     "runs 0.3.0 below feature level 6": (UPGRADE, "def test_from_681333c0_at_level_5("),
     "a Helm release": ("System/packaging/helm/run", '*"set insecure=true"*'),
+    "you install the chart again": ("System/packaging/helm/lifecycle.py", "def lost_all_volumes("),
     "the alerts of 0.3.0": ("System/operations/monitoring.py", "def test_alerts_and_dashboard("),
     "texts of `check`": (UPGRADE, "def test_dead_member_is_removed_below_the_floor("),
     "from the package": ("System/packaging/secure_cluster.py", "def test_page("),

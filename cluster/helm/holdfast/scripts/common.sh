@@ -11,6 +11,8 @@ unset ETCDCTL_ENDPOINTS
 
 # The maximum of replicaCount.
 pods_max=7
+# Exists if the release has had a cluster. It is from a ConfigMap, and so outlasts the volumes.
+formed=/etc/holdfast/formed/formed
 deadline=$(($(date +%s) + CHART_WAIT_SECONDS))
 last_reason=
 

@@ -165,8 +165,12 @@ prepare_first_start() {
                 break
             fi
         elif others_are_empty; then
-            form_cluster
-            break
+            if [ ! -e "$formed" ] || [ -n "$CHART_RESTORE_FILE" ]; then
+                form_cluster
+                break
+            fi
+            reason="this release has had a cluster, and no volume has its data. Bring back the volumes, or restore a backup into a new release."
+            reason="$reason For an empty cluster, whose fencing tokens begin at 1, run: kubectl delete configmap $CHART_NAME-formed"
         fi
         pause "$reason"
     done

@@ -154,6 +154,7 @@ env:
 volumeMounts:
   - {name: data, mountPath: /var/lib/holdfast}
   - {name: run, mountPath: /run/holdfast}
+  - {name: formed, mountPath: /etc/holdfast/formed, readOnly: true}
   {{- include "holdfast.scriptMounts" . | nindent 2 }}
   {{- if include "holdfast.serverSecret" . }}
   - {name: client-tls, mountPath: /etc/holdfast/client, readOnly: true}

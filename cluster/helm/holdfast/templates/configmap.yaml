@@ -6,4 +6,4 @@ metadata:
   labels: {{- include "holdfast.labels" . | nindent 4 }}
 data:
   replicas: {{ .Values.replicaCount | int | quote }}
-  {{- (.Files.Glob "scripts/{common,member,backup}.sh").AsConfig | nindent 2 }}
+  {{- (.Files.Glob "scripts/{common,member,formed,backup}.sh").AsConfig | nindent 2 }}

@@ -81,6 +81,7 @@ spec:
             failureThreshold: 2
       volumes:
         - {name: scripts, configMap: {name: {{ $name }}}}
+        - {name: formed, configMap: {name: {{ $name }}-formed, optional: true}}
         - {name: run, emptyDir: {medium: Memory, sizeLimit: 1Mi}}
         {{- include "holdfast.adminVolume" . | nindent 8 }}
         {{- with include "holdfast.serverSecret" . }}
