@@ -20,9 +20,15 @@ struct LockCommand: SupervisingCommand {
         "wait", .timeLimit, "fail if the lock is not acquired in this time; 0s tries once (default: no limit)")
     private static let isCompatible = Flag(
         "etcd", "hold a key, as `etcdctl lock` does, and set ETCD_LOCK_KEY and ETCD_LOCK_REV")
-    private static let others = Flag(
-        "and", .list("NAME,…"), "also hold these locks, up to 16 in all; all are requested in one step"
-    ).repeatable
+    private static let others: Flag<[String]> = {
+        // A name may contain commas, but no argument contains a zero byte.
+        let names = FlagValueType<[String]>(placeholder: "NAME", allowed: "a name") { text in
+            text.unicodeScalars.split(separator: "\0", omittingEmptySubsequences: false).map(String.init)
+        }
+        var flag = Flag("and", names, "also hold this lock; repeat it for up to 16 locks, all requested in one step")
+        flag.separator = "\0"
+        return flag
+    }()
     private static let breaks = Flag(
         "break", "only stop the holders, or an election's winner, so that the next can begin")
     private static let minimum = Flag(
@@ -95,9 +101,9 @@ struct LockCommand: SupervisingCommand {
         try line.reject([Self.isShared, Self.permits, Self.isCompatible])
         name = line.words[0]
         guard !name.isEmpty else { throw line.problem("NAME is empty") }
-        let others = try line.value(of: Self.others)
-        guard others?.isEmpty != true else { throw line.problem("--and is empty") }
-        names = [name] + (others ?? [])
+        let others = try line.value(of: Self.others) ?? []
+        guard !others.contains("") else { throw line.problem("--and is empty") }
+        names = [name] + others
         guard Set(names).count <= Acquisition.locksMax else {
             throw line.problem("at most \(Acquisition.locksMax) locks can be held together")
         }
