@@ -20,7 +20,8 @@ extension ProgramRunner {
         if .now < end { await withoutCancellation { try? await HoldfastClock().sleep(until: end) } }
     }
 
-    /// Returns if the work is done: the program has exited with code 0, and no stop signal can have reached it.
+    /// Returns if the work is done: the program has exited with code 0, and no stop signal can have reached it or
+    /// a process that it has started.
     ///
     /// - Parameter isWanted: false if the result no longer matters, so that a cancellation need not wait for it.
     package func runToCompletion(
@@ -46,13 +47,17 @@ extension ProgramRunner {
                 }
             }
             let isInDoubt = mayHaveBeenSignalled(run)
-            guard ending.code != 0 || isInDoubt else {
+            guard ending.code != 0 || isInDoubt || ending.hasStoppedChildren else {
                 return invariant(
                     !ending.wasSignalled, "work is done only if its program has had no signal from the command")
             }
             if let interruption = ending.interruption { throw interruption }
             if isInDoubt { throw CancellationError() }
-            throw Failure(program: settings.command[0], code: ending.code)
+            guard ending.code == 0 else { throw Failure.exit(of: settings.command[0], code: ending.code) }
+            // Children that were stopped because of a loss or an outage are not the program's fault.
+            try Task.checkCancellation()
+            try Supervisor(session, grace: nil).checkStart()
+            throw Failure.stoppedChildren(of: settings.command[0])
         } catch {
             // The caller tells a stop from a failure by the cancellation, which follows the signal.
             if stopSignal != nil { try await session.client.clock.sleep(for: .seconds(60)) }
@@ -87,7 +92,7 @@ extension ProgramRunner {
                 let ending = try await runProgram(in: session, variables: variables, input: [])
                 if let interruption = ending.interruption { throw interruption }
                 guard ending.code != 0 else { return }
-                throw Failure(program: settings.command[0], code: ending.code)
+                throw Failure.exit(of: settings.command[0], code: ending.code)
             } catch {
                 try Task.checkCancellation()
                 #if Mutations

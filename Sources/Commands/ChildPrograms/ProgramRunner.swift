@@ -32,11 +32,23 @@ package final class ProgramRunner: Sendable {
     /// A signal has ended the command, which has released everything.
     package struct Stopped: Error { package var signal: Signal }
 
-    /// The program has ended by itself with another exit code than 0.
+    /// The program has ended by itself, and its work is not done.
     package struct Failure: Error, CustomStringConvertible {
-        package var program: String
-        package var code: Int32
-        package var description: String { "\(program) exited with code \(code)" }
+        package var description: String
+        /// For the command, if it ends because of this.
+        package var code: Int32 = 1
+
+        static func exit(of program: String, code: Int32) -> Self {
+            Self(description: "\(program) exited with code \(code)", code: code)
+        }
+
+        /// Nothing tells a helper such as ssh-agent from a process that does a part of the work.
+        static func stoppedChildren(of program: String) -> Self {
+            Self(
+                description: "\(program) exited with code 0, but left processes running, which were stopped and may "
+                    + "not have finished. Let it wait for them or end them. If they are helpers such as ssh-agent, "
+                    + "add --keep-daemons")
+        }
     }
 
     private struct Program {
@@ -44,6 +56,8 @@ package final class ProgramRunner: Sendable {
         let session: Session?
         /// Whether the program had a handler for the stop signal when the command got that signal. Some programs remove their handlers before they exit.
         var handledStop = false
+        /// Whether a second stop signal has made the command kill all its processes.
+        var wasKilled = false
     }
 
     /// A program that has ended.
@@ -96,6 +110,9 @@ package final class ProgramRunner: Sendable {
             for (number, program) in state.programs {
                 state.programs[number]?.handledStop = program.process.handles(signal)
             }
+        }
+        if decided.contains(.pass(.kill, to: .all)) {
+            for number in state.programs.keys { state.programs[number]?.wasKilled = true }
         }
         for effect in decided { effects.continuation.yield(effect) }
         return !decided.contains(.exit)
@@ -254,7 +271,7 @@ package final class ProgramRunner: Sendable {
                 _ = state.lifeCycle.step(.programEnded)
             }
         }
-        let ending = try await supervisor.supervise(process) { [self] in
+        var ending = try await supervisor.supervise(process) { [self] in
             state.withLock { $0.lifeCycle.haveProgramsHadStop }
                 ? max(settings.finishingTime, settings.grace ?? Supervisor.defaultGrace) : settings.finishingTime
         } isWanted: {
@@ -274,6 +291,7 @@ package final class ProgramRunner: Sendable {
         if ending.wasKilled || ending.interruption is HoldfastError || Holding.current?.isLost == true {
             launcher.reportLoss()
         }
+        if state.withLock({ $0.programs[number]?.wasKilled == true }) { ending.hasStoppedChildren = true }
         let handledStop = state.withLock { $0.programs[number]?.handledStop == true }
         return Run(ending: ending, time: ending.exitedAt - startedAt, process: process, handledStop: handledStop)
     }

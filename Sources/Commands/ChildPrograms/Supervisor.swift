@@ -22,6 +22,8 @@ package struct Supervisor: Sendable {
         package var exitedAt = HoldfastClock().now
         /// Whether the program or one of its children got SIGKILL.
         package var wasKilled = false
+        /// Whether a process that has outlived the program got SIGTERM or SIGKILL, so that its work may be unfinished.
+        package var hasStoppedChildren = false
         /// Whether its children were released, which happens only after an orderly end.
         package var hasLeftDaemons = false
     }
@@ -105,6 +107,7 @@ package struct Supervisor: Sendable {
             }
             invariant(end.hasExited.load(ordering: .acquiring), "supervision ends only after the program")
             ending.wasKilled = end.wasKilled.load(ordering: .acquiring)
+            ending.hasStoppedChildren = end.hasStoppedChildren.load(ordering: .acquiring)
             ending.hasLeftDaemons = end.hasLeftDaemons.load(ordering: .acquiring)
             ending.wasSignalled = end.wasSignalled.load(ordering: .acquiring)
             ending.exitedAt = end.exitedAt.withLock { $0 }
@@ -181,6 +184,7 @@ package struct Supervisor: Sendable {
         await withThrowingTaskGroup(of: Void.self) { timers in
             timers.addTask {
                 try await clock.sleep(for: min(Self.lingering, grace))
+                end.recordStop(ofChildrenOf: process)
                 process.dismiss()
                 try await clock.sleep(for: grace)
                 kill(process, end)
@@ -196,6 +200,7 @@ package struct Supervisor: Sendable {
             if hasMutation(.supervisorNeverKills) { return }
         #endif
         end.wasKilled.store(true, ordering: .releasing)
+        end.recordStop(ofChildrenOf: process)
         process.send(.kill, to: .all)
     }
 
@@ -216,6 +221,7 @@ package struct Supervisor: Sendable {
         let exitedAt = Mutex(HoldfastClock().now)
         let wasSignalled = Atomic(false)
         let wasKilled = Atomic(false)
+        let hasStoppedChildren = Atomic(false)
         let hasLeftDaemons = Atomic(false)
         private let channel = AsyncStream.makeStream(of: Void.self)
         private let isReported = Atomic(false)
@@ -224,6 +230,12 @@ package struct Supervisor: Sendable {
 
         /// Finishes at the end. One task may iterate it.
         var events: AsyncStream<Void> { channel.stream }
+
+        /// Call it before the signal is sent.
+        func recordStop(ofChildrenOf process: any SupervisedProcess) {
+            guard hasExited.load(ordering: .acquiring), process.hasChildren else { return }
+            hasStoppedChildren.store(true, ordering: .releasing)
+        }
 
         func report() {
             isReported.store(true, ordering: .releasing)

@@ -14,3 +14,20 @@ def test_name_with_a_comma(lab: Lab) -> None:
         sh.fails(f"{both} env -u HOLDFAST_FENCE {LOCK} {name} --wait 0s -- true", "held by another", 75)
     expect("its token is valid", sh(f"{both} holdfast put key value"), "OK")
     sh.fails(f"{LOCK} a --and b --and '' -- true", "--and", 2)
+
+
+def test_child_that_is_stopped(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh("holdfast topic configure t; holdfast topic publish t message; holdfast put key value")
+    program, text = "--ttl 600 -- bash -c 'cat > >(sleep 600)'", "left processes running"
+    sh("holdfast queue put q item")
+    expect("the worker says why", text in sh(f"holdfast queue work q --limit 1 --attempts 1 {program} 2>&1"))
+    expect("the item is kept", sh("holdfast queue status q").startswith("0 waiting, 0 taken, 1 failed"))
+    sh.fails(f"timeout 60 holdfast feed follow f key {program}", text)
+    consumer = sh.start("consumer", f"holdfast topic consume t c {program}")
+    consumer.wait_for_output(f"attempt 2: .*{text}")
+    consumer.stop()
+    sh("holdfast queue put helped item")
+    sh("holdfast queue work helped --limit 1 --keep-daemons -- sh -c 'sleep 600 >/dev/null 2>&1 & echo $! >pid'")
+    sh("kill $(cat pid)")
+    expect("a helper may stay", sh("holdfast queue status helped"), "0 waiting, 0 taken, 0 failed")

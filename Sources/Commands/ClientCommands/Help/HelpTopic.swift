@@ -48,7 +48,7 @@ package struct HelpTopic: Sendable {
 
             To stop the program, send SIGTERM or SIGINT to the command. The command releases what it holds when the
             program and all processes that the program has started have ended. Processes that outlive the program get
-            SIGTERM after a second.
+            SIGTERM after a second, and its item, message or batch then counts as failed.
 
             The program gets the endpoints, certificates and user of the command in variables such as HOLDFAST_ENDPOINTS.
             """)

@@ -179,13 +179,21 @@ final class ProgramCommand: ProgramLauncher {
     }
 
     /// Whether the program's work must count as done: it has finished, and the command can tell that no stop signal has
-    /// reached it.
+    /// reached it or its child.
     func mustCount(_ program: SimulatedProgram) -> Bool {
         let (own, run) = (record.value, program.record.value)
         guard let end = run.doneAt, own.broadcastAt == nil, !run.signals.contains(.terminate) else { return false }
+        guard !run.hasSignalledChild else { return false }
         // The command waits a moment after each program.
         return !program.handles(.terminate)
             || own.stoppedAt.map { max($0 - end, end - $0) > LifeCycle.reactionTime * 2 } ?? true
+    }
+
+    /// Whether `feed follow` has ended because it had to stop the child of its last program.
+    var hasFailedForChild: Bool {
+        let own = record.value
+        return job == .feed && own.programs.last?.hasLostDaemon == true
+            && own.error.map { "\($0)".contains("left processes running") } == true
     }
 
     func start(_ start: ProgramStart) -> any SupervisedProcess {

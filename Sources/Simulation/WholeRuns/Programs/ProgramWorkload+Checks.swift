@@ -58,7 +58,7 @@ extension ProgramWorkload {
             if before.command.mustCount(before.program) {
                 host.violate(.itemsOnce, "the item of \(subject) comes again after exit code 0")
             }
-            if attempts[1] == attempts[0] + 1, isCalm(since: before.command.began) {
+            if attempts[1] == attempts[0] + 1, !before.program.hasLostDaemon, isCalm(since: before.command.began) {
                 host.violate(.ownAttempts, "a stop has used attempt \(attempts[0]) of \(subject)")
             }
         }
@@ -145,7 +145,9 @@ extension ProgramWorkload {
         if isUnhealthy { checkHealthFailure(of: command, summary) }
         let isStopped = code == 143 && record.stoppedAt != nil
         let isDone = [0, ProgramCommand.failure].contains(code) && command.job.runsOnce
-        guard isUnhealthy || isStopped || isDone, !record.errors.contains("starting again with a new session") else {
+        guard isUnhealthy || isStopped || isDone || command.hasFailedForChild,
+            !record.errors.contains("starting again with a new session")
+        else {
             return host.violate(.command, "without a fault \(summary)")
         }
         checkSignals(of: command, summary)

@@ -49,7 +49,9 @@ extension ProgramWorkload {
         let record = command.record.value
         let (isOnce, programCode) = (command.job.runsOnce, record.programs.last?.record.value.code)
         let agrees: Bool
-        if let error = record.error {
+        if command.hasFailedForChild {
+            agrees = code == 1
+        } else if let error = record.error {
             // A command that has started a program must wait through outages, unless it runs only one program and has
             // lost that program's resource.
             let mayEnd = isOnce || record.programs.isEmpty || record.cause?.isPassing != true

@@ -68,7 +68,8 @@ final class SimulatedProgram: SupervisedProcess {
     var token: Int64 { variables["HOLDFAST_FENCE"].flatMap { FencingToken($0) }?.number ?? 0 }
 
     var mayCountAsDone: Bool {
-        record.value.doneAt != nil || (record.value.code == 0 && record.value.wasSignalledFirst)
+        let run = record.value
+        return !run.hasSignalledChild && (run.doneAt != nil || (run.code == 0 && run.wasSignalledFirst))
     }
 
     var isRunning: Bool { record.value.crashedAt == nil && (record.value.code == nil || hasChildren) }

@@ -26,6 +26,9 @@ PROGRAMS = [
     Step("completes its work after SIGTERM", """
          run_until 'rm ran' holdfast queue work mail --finish [-1s-]{+20s+} -- sh -c 'trap "" TERM; touch ran; sleep 3'
          has "0 waiting, 0 taken" "$(holdfast queue status mail)" """, "1 waiting", ITEM),
+    Step("exits before its children", """
+         holdfast queue work mail --limit 1 {+--keep-daemons+} -- sh -c 'setsid sleep 600 & sleep 0.5'
+         has "0 waiting, 0 taken" "$(holdfast queue status mail)" """, "left processes running", ITEM),
     Step("leaves a process running", """
          echo 'test -e pid || { setsid sleep 600 >/dev/null 2>&1 & echo $! >pid; sleep 0.3; }' >helper
          {+sh helper+}
