@@ -86,11 +86,16 @@ extension ProgramRunner {
             let (now, remaining) = (HoldfastClock().now, Task.isCancelled ? .zero : session.remaining)
             let key = code == 0 ? runner.settings.outputKey : nil
             ending.withLock { $0 = (code, remaining > .zero ? now + remaining : nil) }
-            // A program may exit with 0 after a stop signal, without having finished.
-            if let key, runner.stopSignal != nil {
-                runner.note("the output is not stored under \(key), because the program was told to stop")
-            } else if let key {
-                let output = Value(try run.process.output())
+            if let key {
+                let notStored = "the output is not stored under \(key), because "
+                // A program may exit with 0 after a stop signal, without having finished.
+                guard runner.stopSignal == nil else {
+                    throw Failure(description: notStored + "the program was told to stop")
+                }
+                guard !run.ending.hasStoppedChildren else {
+                    throw Failure(description: notStored + "\(Failure.stoppedChildren(of: runner.settings.command[0]))")
+                }
+                let output = Value(try await run.process.output())
                 hold?.writeOnRelease { $0.put(key, output) }
             }
             #if Mutations

@@ -23,7 +23,7 @@ package protocol SupervisedProcess: Sendable {
     func handles(_ signal: Signal) -> Bool
 
     /// After the end of all its processes: what they have written to standard output, with ``ProgramStart/capturesOutput``.
-    func output() throws -> [UInt8]
+    func output() async throws -> [UInt8]
 
     /// The same in parts, with ``ProgramStart/spoolsOutput``. Empty at the end.
     func output(at offset: Int, atMost count: Int) throws -> [UInt8]

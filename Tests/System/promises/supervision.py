@@ -1,8 +1,10 @@
 """What a command holds for its program, and when the program's work counts as done."""
 
+from pathlib import Path
+
 from shell import Shell
 
-from harness import Lab, expect
+from harness import Lab, expect, wait_until
 
 LOCK = "holdfast lock --ttl 600"
 
@@ -31,3 +33,18 @@ def test_child_that_is_stopped(lab: Lab) -> None:
     sh("holdfast queue work helped --limit 1 --keep-daemons -- sh -c 'sleep 600 >/dev/null 2>&1 & echo $! >pid'")
     sh("kill $(cat pid)")
     expect("a helper may stay", sh("holdfast queue status helped"), "0 waiting, 0 taken, 0 failed")
+
+
+def test_whole_output(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    lock, stored = f"{LOCK} a --output result", "holdfast get result --print-value-only"
+    sh(f"{lock} -- seq 100000")
+    expect("more than a pipe holds", sh(stored) == sh("seq 100000"))
+    sh(f"{lock} -- sh -c 'echo first; echo second >/dev/stdout'")
+    sh.fails(f"{lock} -- bash -c 'exec > >(sleep 600); echo lost'", "left processes running")
+    sh.fails(f"{lock} --keep-daemons -- sh -c 'sleep 600 2>&- & echo $! >pid'", "still has that output open")
+    sh("kill $(cat pid)")
+    holder = sh.start("holder", f"{lock} -- sh -c 'trap exit\\ 0 TERM; touch began; while :; do sleep 0.1; done'")
+    wait_until("the program runs", Path("began").exists)
+    expect("a stop is no success", (holder.stop(), "told to stop" in holder.output()), (1, True))
+    expect("only whole output is stored", sh(stored), "first\nsecond")

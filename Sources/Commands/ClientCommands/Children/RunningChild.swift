@@ -6,13 +6,9 @@ internal import Synchronization
 
 /// A user's program that a command has started. It shares the standard streams.
 final class RunningChild: SupervisedProcess {
-    /// More than any cluster accepts in one request.
-    private static let outputBytesMax = 64 << 20
-
     private let program: GuardedProgram
     private let wasDismissed = Atomic(false)
-    /// A file in memory. Unlike a pipe it needs no reader while the program runs.
-    private let outputFile = Mutex<InputFile?>(nil)
+    private let captured: CapturedOutput?
     private let spool: SpoolFile?
 
     /// - Parameter environment: the variables that all programs of the command get.
@@ -25,10 +21,10 @@ final class RunningChild: SupervisedProcess {
         do throws(SystemError) {
             let file = try start.input.map(InputFile.init)
             defer { extendLifetime(file) }
-            let output = try outputFile.withLock { file throws(SystemError) in
-                if start.capturesOutput { file = try InputFile([]) }
-                return (spool?.descriptor ?? file?.descriptor)
-            }
+            let captured = start.capturesOutput ? try CapturedOutput() : nil
+            defer { captured?.closeWriteEnd() }
+            self.captured = captured
+            let output = spool?.descriptor ?? captured?.writeEnd
             func run(_ path: String, _ arguments: [String]) throws(SystemError) -> GuardedProgram {
                 try GuardedProgram(
                     path: path, arguments: arguments, environment: variables,
@@ -53,20 +49,7 @@ final class RunningChild: SupervisedProcess {
         return !bytes.isEmpty && !bytes.prefix(80).contains(0)
     }
 
-    func output() throws -> [UInt8] {
-        try outputFile.withLock { file in
-            guard let file else { return [] }
-            let size = Int(lseek(file.descriptor, 0, SEEK_END))
-            guard size <= Self.outputBytesMax else {
-                throw CommandError("the output of the program is not stored, because it has \(size) bytes")
-            }
-            var bytes = [UInt8](repeating: 0, count: max(size, 0))
-            guard pread(file.descriptor, &bytes, bytes.count, 0) == size else {
-                throw CommandError("the output of the program is not stored, because it cannot be read")
-            }
-            return bytes
-        }
-    }
+    func output() async throws -> [UInt8] { try await captured?.whole() ?? [] }
 
     func output(at offset: Int, atMost count: Int) throws -> [UInt8] {
         try spool?.read(at: offset, atMost: count) ?? []
