@@ -48,3 +48,17 @@ def test_whole_output(lab: Lab) -> None:
     wait_until("the program runs", Path("began").exists)
     expect("a stop is no success", (holder.stop(), "told to stop" in holder.output()), (1, True))
     expect("only whole output is stored", sh(stored), "first\nsecond")
+
+
+def test_revision_beside_etcdctl(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    etcdctl = f"etcdctl --endpoints {sh.member.endpoint} lock"
+    program = "sh -c 'echo $ETCD_LOCK_REV >>revisions; until [ -e end ]; do sleep 0.1; done'"
+    takers = []
+    for number, line in enumerate([f"{LOCK} --etcd", etcdctl] * 2):
+        takers.append(sh.start(f"taker{number}", f"{line} a -- {program}"))
+        sh.until(f"test -s revisions && test $(holdfast lock --who a | grep -cE 'holds|waits') = {number + 1}")
+    Path("end").touch()
+    expect("all get it", [taker.exit_code() for taker in takers], [0] * 4)
+    revisions = [int(word) for word in sh("cat revisions").split()]
+    expect("the revision rises with each holder", revisions, sorted(set(revisions)))

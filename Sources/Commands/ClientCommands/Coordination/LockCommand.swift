@@ -236,8 +236,21 @@ struct LockCommand: SupervisingCommand {
             "HOLDFAST_LOCK_NAME": name, "HOLDFAST_LOCK_TOKEN": "\(lock.token.number)",
             FencingToken.variable: text(context.fences + tokens),
         ]
-        if let key { variables.merge(["ETCD_LOCK_KEY": "\(key)", "ETCD_LOCK_REV": "\(lock.token.number)"]) { $1 } }
+        if let key, !program.command.isEmpty {
+            let revision = try await revision(whileHolding: key, session)
+            variables.merge(["ETCD_LOCK_KEY": "\(key)", "ETCD_LOCK_REV": "\(revision.number)"]) { $1 }
+        }
         return try await attempt.run(variables: variables)
+    }
+
+    /// etcdctl gives its program the revision after its wait. The token is from before the wait, and so may be lower
+    /// than the revision of the previous holder.
+    private func revision(whileHolding key: Key, _ session: Session) async throws -> Revision {
+        let found = try await session.client.get(key)
+        guard found.content != nil else {
+            throw HoldfastError(.sessionExpired, .notApplied, "the key of lock \(name) was deleted")
+        }
+        return found.revision
     }
 }
 

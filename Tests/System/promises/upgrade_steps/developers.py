@@ -58,6 +58,12 @@ LOCKS = [
          exits_with 0 holdfast lock job --wait 0s -- true""", "exit code 75"),
     Step("use elections or `lock --etcd`", """
          hold job; [-$OLD-]{+exits_with 124 timeout 3 holdfast+} lock job --etcd -- true""", None),
+    Step("takes `ETCD_LOCK_REV`", """
+         holdfast lock job --etcd -- sh -c 'touch held; sleep 3' &
+         eventually rm held
+         holdfast lock job --etcd -- sh -c 'holdfast get $ETCD_LOCK_KEY -w json >key
+             echo [-$ETCD_LOCK_REV-]{+$HOLDFAST_LOCK_TOKEN+} >revision'
+         has "create_revision\\":$(cat revision)," "$(cat key)" """, "is not in"),
     Step("asks for the winner", """
          holdfast elect e first --ttl 2 --lock-delay 60s -- sh -c 'touch ran; exec sleep 600' &
          first=$!; eventually rm ran
