@@ -149,13 +149,13 @@ extension ProgramRunner {
     }
 
     private final class Progress {
-        /// Whether the cluster has ever accepted a request.
+        /// Whether the cluster has ever accepted a request, or may have.
         var wasAdmitted = false
         var last: Attempt?
     }
 
     /// Waits again, at the end of the queue, if a wait has ended because its lease expired or a quota was reached.
-    /// Without a deadline the first request must be accepted in time.
+    /// Without a deadline the first request must reach a member in time.
     private func repeatWait(
         for resource: String, until deadline: HoldfastClock.Instant?, with client: HoldfastClient,
         _ attempt: (Progress) async throws -> Int32
@@ -192,6 +192,8 @@ extension ProgramRunner {
                     throw Loss(description: "lost \(resource)\(stopped): \(error.message)", cause: error)
                 }
                 invariant(!hasStarted, "the wait never begins again after the program has started")
+                // The member responds to a request that must wait only after a second, and may fail before that.
+                if error.kind == .unavailable, error.outcome == .unknown { progress.wasAdmitted = true }
                 let isOwnLoss = await client.isOwnLoss(error)
                 let isOutage = (isOwnLoss || error.kind == .unavailable) && (progress.wasAdmitted || deadline != nil)
                 guard isOutage || error.isQuota || ((progress.wasAdmitted || hasWaitedBefore) && error.isPassing),

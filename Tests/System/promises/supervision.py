@@ -1,10 +1,11 @@
 """What a command holds for its program, and when the program's work counts as done."""
 
+import time
 from pathlib import Path
 
 from shell import Shell
 
-from harness import Lab, expect, wait_until
+from harness import Lab, encode, expect, wait_until
 
 LOCK = "holdfast lock --ttl 600"
 
@@ -62,3 +63,19 @@ def test_revision_beside_etcdctl(lab: Lab) -> None:
     expect("all get it", [taker.exit_code() for taker in takers], [0] * 4)
     revisions = [int(word) for word in sh("cat revisions").split()]
     expect("the revision rises with each holder", revisions, sorted(set(revisions)))
+
+
+def test_outage_at_the_start_of_a_wait(lab: Lab) -> None:
+    sh = Shell(member := lab.member().start())
+    sh.wait_for_history()
+    member.call("lease/grant", ID=7, TTL=600)
+    key = member.call("lock/lock", name=encode("a"), lease=7)["key"]
+    waiter = sh.start("waiter", "holdfast lock a --timeout 2s -- true")
+    sh.until("holdfast lock --who a | grep waits")
+    member.kill()
+    # Longer than the first request may take.
+    time.sleep(5)
+    sh.fails("timeout 60 holdfast lock a --timeout 1s -- true", "holdfast lock")
+    member.start()
+    member.call("lock/unlock", key=key)
+    expect("the waiter gets the lock", waiter.exit_code(), 0)
