@@ -79,3 +79,17 @@ def test_outage_at_the_start_of_a_wait(lab: Lab) -> None:
     member.start()
     member.call("lock/unlock", key=key)
     expect("the waiter gets the lock", waiter.exit_code(), 0)
+
+
+def test_tokens_fit_into_a_write(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+
+    def locks(count: int, length: int = 2) -> str:
+        return f"{LOCK} first $(seq -f '--and %0{length}g' 2 {count}) --"
+
+    elect, put = "holdfast elect e value --ttl 600 --", "holdfast put key value"
+    for line in [f"{elect} {locks(16)}", f"{locks(16)} {elect}", locks(16, 1021)]:
+        sh.fails(f"{line} touch ran", "a write can carry", 2)
+    expect("no program has started", not Path("ran").exists())
+    for line in [f"{elect} {locks(15)}", locks(16, 410)]:
+        expect("what is accepted can write", sh(f"{line} {put}"), "OK")

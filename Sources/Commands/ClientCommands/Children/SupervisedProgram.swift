@@ -1,4 +1,5 @@
 internal import ChildPrograms
+internal import Coordination
 internal import Holdfast
 internal import LinuxSystem
 
@@ -24,6 +25,9 @@ struct SupervisedProgram: Sendable {
         "stop the program after this time, and exit with 1 (default: no limit)")
     static let outputFlag = Flag(
         "output", .text("KEY"), "if the program exits with 0, store its output in KEY as the lock is released")
+
+    /// The JSON API accepts 8,192 bytes of metadata, which also has the auth token and the request ID.
+    private static let tokenBytesMax = 7_000
 
     private static let health = Flag(
         "health", .text("COMMAND"), "a shell command that exits with 0 while the program is healthy")
@@ -98,12 +102,27 @@ struct SupervisedProgram: Sendable {
         throw CommandError(missingProgram: name)
     }
 
+    /// Rejects a hold under which each write of the program would fail, because a write carries all its tokens.
+    ///
+    /// - Parameter names: of the resources whose tokens the command adds.
+    func checkTokensFit(adding names: [String] = [""], in context: CommandContext) throws(CommandError) {
+        let added = Set(names.map { Array($0.utf8) }).map { FencingToken("held", $0, .max) }
+        let tokens = context.fences + added
+        let bytes = tokens.reduce(0) { $0 + $1.description.utf8.count }
+        guard tokens.count > Conditions.fencesMax || bytes > Self.tokenBytesMax else { return }
+        throw CommandError(
+            "with those in \(FencingToken.variable), the program would have \(tokens.count) fencing tokens of \(bytes) bytes, "
+                + "and a write can carry \(Conditions.fencesMax) tokens of \(Self.tokenBytesMax) bytes in all. "
+                + "Nothing was changed. Hold fewer locks at a time, or use shorter names.", code: .usage)
+    }
+
     /// Runs `body` when the locks are held or the election is won. See ``ProgramRunner/hold(_:until:with:wanted:_:)``.
     func hold(
         _ resource: String, until deadline: HoldfastClock.Instant? = nil, in context: CommandContext,
         wanted: @escaping @Sendable () -> Acquisition,
         _ body: @escaping @Sendable (Hold, ProgramRunner.Attempt) async throws -> Int32
     ) async throws -> ExitCode {
+        try checkTokensFit(in: context)
         // etcdctl never waits again.
         let deadline = context.dialect == .etcdctl ? HoldfastClock().now : deadline
         return try await run(in: context, reportsLossItself: true) { runner, client in
@@ -115,7 +134,8 @@ struct SupervisedProgram: Sendable {
     func serve(
         in context: CommandContext, _ body: @escaping @Sendable (ProgramRunner, HoldfastClient) async throws -> Void
     ) async throws -> ExitCode {
-        try await run(in: context) { runner, client in
+        try checkTokensFit(in: context)
+        return try await run(in: context) { runner, client in
             try await body(runner, client)
             return 0
         }

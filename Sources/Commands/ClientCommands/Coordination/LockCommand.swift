@@ -141,6 +141,7 @@ struct LockCommand: SupervisingCommand {
         guard !takesKeyLock(context) || names.count == 1 else {
             throw CommandError("etcd's locks cannot be taken together", code: .usage)
         }
+        try program.checkTokensFit(adding: names, in: context)
         let deadline = timeLimit.map { HoldfastClock().now + $0 }
         do {
             return try await program.hold(resource, until: deadline, in: context) {
