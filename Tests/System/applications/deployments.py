@@ -55,6 +55,8 @@ def test_cron(lab: Lab) -> None:
             "sh", "-c", "holdfast lock --who jobs/report; holdfast lock --clear jobs/report", environment=variables
         )
         expect("the remaining time is shown", "keeps jobs/report taken for 1" in shown)
+    install("report", "exit 75")
+    expect("a job's own 75 is a failure", attempt("sh", "-c", job, environment=variables).returncode, 1)
 
 
 def test_standby(lab: Lab) -> None:
