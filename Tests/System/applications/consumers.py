@@ -62,6 +62,18 @@ def test_standby(lab: Lab) -> None:
     expect("the standby repeats only the unfinished message", lines("done"), ["2 b", "3 c"])
 
 
+def test_batch_that_has_grown(lab: Lab) -> None:
+    topic = Topic(lab, "a", "b")
+    load = 'test -e "seen-$HOLDFAST_OFFSET" || cat >>done; touch "seen-$HOLDFAST_OFFSET"'
+    first = topic.consume("first", "loader --batch 9 --ttl 2s", f"{load}; echo hangs; sleep 600")
+    first.wait_for_output("hangs")
+    first.kill()
+    topic.run("publish", "--lines", stdin="c\nd\ne")
+    topic.consume("second", "loader --batch 9", load)
+    topic.wait_for("loader: next offset 6")
+    expect("a program that skips known offsets misses nothing", sorted(set(lines("done"))), list("abcde"))
+
+
 def test_start_before_first_message(lab: Lab) -> None:
     topic = Topic(lab)
     topic.run("configure", "--messages", "5")

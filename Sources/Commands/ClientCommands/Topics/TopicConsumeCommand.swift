@@ -31,7 +31,7 @@ struct TopicConsumeCommand: SupervisingCommand {
             The program gets one message on standard input, or with --batch those that have arrived. With -w json each is a line as `holdfast topic subscribe -w json` prints it.
             The consumer's position moves when the program exits with 0, and has got no stop signal. Otherwise the message is retried, with pauses from 1 to 30
             seconds, and a batch is halved. So no message is skipped, but one may come twice. The program's environment has
-              HOLDFAST_OFFSET            the offset of the message, or of the first one
+              HOLDFAST_OFFSET            the offset of the message; with --batch FIRST..LAST
               HOLDFAST_ATTEMPT           1, and more after each failure of that message in this process
               HOLDFAST_PARTITION         with --group: the number of the partition
               HOLDFAST_PARTITION_EPOCH   with --group: its fencing token, which rises with each owner
@@ -143,8 +143,10 @@ struct TopicConsumeCommand: SupervisingCommand {
                     invariant(messages.count <= batchMax ?? 1, "a program gets no more messages than --batch allows")
                     if first != retries.run.first { retries = Retries(limit: retries.limit) }
                     retries.run = (first, last, messages.count)
+                    // Programs skip a value that they have seen, and a batch that comes again may have grown.
+                    let offsets = batchMax == nil ? "\(first)" : "\(first)..\(last)"
                     var variables = [
-                        "HOLDFAST_OFFSET": "\(first)", "HOLDFAST_ATTEMPT": "\(retries.attempt)",
+                        "HOLDFAST_OFFSET": offsets, "HOLDFAST_ATTEMPT": "\(retries.attempt)",
                         FencingToken.variable: context.fenceText(adding: share.token),
                     ]
                     variables["HOLDFAST_PARTITION"] = share.partition.map { "\($0.number)" }

@@ -108,8 +108,10 @@ extension CommandScript {
                 && Set(shares.keys).isSubset(of: flags.count > 1 ? ["0", "1"] : [""])
                 && shares.values.allSatisfy(Self.retriesInOrder)
                 && runs.allSatisfy { run in
-                    run.lines.count <= (flags.count == 1 ? 3 : 1)
-                        && run.lines.first.flatMap(messages.firstIndex) == Int(run.number("OFFSET") - first)
+                    let offsets = run.lines.compactMap(messages.firstIndex).map { "\(first + Int64($0))" }
+                    guard flags.count == 1 else { return offsets == [run["OFFSET"]] }
+                    return (1...3).contains(offsets.count)
+                        && run["OFFSET"] == "\(offsets[0])..\(offsets[offsets.count - 1])"
                 }, summary)
         if flags.count < 2, calm.holds, let topic = Coordination.Topic(Array(name.utf8)) {
             let offset = stored(MVCC.KeyRange(key: topic.key(ofConsumer: Array(name.utf8)))).first?.consumerOffset
@@ -122,7 +124,7 @@ extension CommandScript {
     private static func retriesInOrder(_ runs: [ScriptedPrograms.Run]) -> Bool {
         zip(runs, runs.dropFirst()).allSatisfy { before, after in
             guard before.code != 0 else { return after["ATTEMPT"] == "1" }
-            return after["OFFSET"] == before["OFFSET"] && after.number("ATTEMPT") == before.number("ATTEMPT") + 1
+            return after.lines.first == before.lines.first && after.number("ATTEMPT") == before.number("ATTEMPT") + 1
                 && after.lines.count <= max(before.lines.count / 2, 1)
         }
     }

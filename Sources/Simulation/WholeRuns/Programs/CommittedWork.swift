@@ -28,7 +28,9 @@ struct CommittedWork: Sendable {
     func add(_ program: SimulatedProgram, input: [UInt8]) {
         let variables = program.variables
         var pieces = variables["HOLDFAST_ITEM"].map { [Piece.item($0)] } ?? []
-        if let first = variables["HOLDFAST_OFFSET"].flatMap({ Int64($0) }), variables["HOLDFAST_PARTITION"] == nil {
+        if let first = variables["HOLDFAST_OFFSET"].flatMap({ Int64($0.prefix(while: \.isNumber)) }),
+            variables["HOLDFAST_PARTITION"] == nil
+        {
             pieces = input.split(separator: UInt8(ascii: "\n")).indices.map { .message(first + Int64($0)) }
         } else if variables["HOLDFAST_FEED_STEP"] == "snapshot" {
             pieces = [.snapshot(variables["HOLDFAST_REVISION"].flatMap { Int64($0) } ?? 0)]

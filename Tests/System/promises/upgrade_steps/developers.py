@@ -104,6 +104,10 @@ CONSUMERS = [
          {+consume t billing --group --key-field 1+}
          holdfast partition explain billing --key ann""", "no known partition",
          TOPIC + "consume t billing --group --key-field 1"),
+    Step("`HOLDFAST_OFFSET` as a number", """
+         run_until 'rm ran' holdfast topic consume t c --batch 9 -- \\
+             sh -c 'test "${HOLDFAST_OFFSET{+%..*+}}" -gt 0 && touch ran'""", "has not happened",
+         TOPIC + "holdfast topic publish t first"),
     Step("lack the `--key-field`", "consume t billing --group --key-field 3 {+--key-optional+}", "--key-optional",
          TOPIC),
     Step("have the same name", """
