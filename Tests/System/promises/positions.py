@@ -3,12 +3,14 @@
 import base64
 import contextlib
 import signal
+import sys
 
 from holdfast_client import Client, HistoryGone, Put
 from moves import copy_disks, move, set_back
 from shell import Shell
 
 from harness import Lab, expect, wait_until
+from harness.examples import example, task_page
 
 KEYS = {name: base64.b64encode(f"d/{name}".encode()).decode() for name in ["kept", "lost", "new1", "new2"]}
 # It waits at the key `lost`, also after SIGTERM.
@@ -27,6 +29,17 @@ def deliver(sh: Shell, name: str) -> None:
     revision = sh.member.put(f"d/{name}")
     wait_until("the feed commits", lambda: int(sh("holdfast get holdfast/feeds/f --print-value-only; echo 0")
                                                .split()[0]) >= revision)
+
+
+def test_index_of_the_manual_needs_all_steps(lab: Lab) -> None:
+    sh = start_cluster(lab)
+    (lab.folder / "index.py").write_text(example(task_page("feeds.md"), "python", "fts5"))
+    follow = f"holdfast feed follow f d/ --prefix -- {sys.executable} index.py"
+    first = sh.start("first", f"{follow} first.db")
+    deliver(sh, "kept")
+    first.stop()
+    sh.member.put("d/new1")
+    sh.fails(f"{follow} second.db", "lacks the feed's earlier steps")
 
 
 def check_busy_feed(lab: Lab, is_stopped: bool) -> None:

@@ -72,7 +72,8 @@ private struct FeedFollowCommand: SupervisingCommand {
               HOLDFAST_FENCE       makes the cluster reject writes of `holdfast` commands once
                                    another process follows the feed
 
-            Of several processes with the same NAME one runs the program, and the others wait to take over. The command waits through outages.
+            Of several processes with the same NAME one runs the program, and the others wait to take over, so all must write the same copy of the data. Give each local copy its own NAME.
+            The command waits through outages.
             """,
         flags: [
             KeySelection.prefix, KeySelection.fromKey, batch, SupervisedProgram.timeToLiveFlag,
