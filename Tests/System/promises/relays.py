@@ -202,6 +202,33 @@ def test_rejected_relays_leave_nothing(lab: Lab) -> None:
     other.start("wait", f"{relay_line(other)} --wait-for 1").wait_for_output("has no position here yet")
 
 
+def test_second_name_for_one_relay(lab: Lab) -> None:
+    sh, there = Shell(lab.member().start()), Shell(lab.member().start())
+
+    def check_one_copies(topic: str, resets: bool) -> None:
+        lines = [f"holdfast relay {topic} --to {there.member.endpoint} --name {topic}-{host}" for host in "ab"]
+        sh(f"holdfast topic configure {topic}")
+        for line in lines if resets else []:
+            sh(f"{line} --reset oldest")
+        relays = [sh.start(line.split()[-1], line) for line in lines]
+        wait_until("one ends", lambda: not all(relay.is_running() for relay in relays))
+        loser = int(relays[0].is_running())
+        expect("it names the other", "already copies" in relays[loser].output())
+        sh(f"holdfast topic publish {topic} 1; {lines[1 - loser]} --wait-for 1")
+        sh.fails(lines[loser], "already copies")
+        expect("each message once", messages(there, topic), "1")
+
+    check_one_copies("t", resets=False)
+    check_one_copies("u", resets=True)
+    line = f"holdfast relay t --into t --to {there.member.endpoint} --name third --reset next"
+    sh.fails(line, "already copies")
+    expect("nothing is created", there("holdfast get holdfast/relays/third"), "")
+    other = Shell(lab.member().start())
+    other(f"holdfast topic configure t; {line}")
+    copy_through(other, line.removesuffix(" --reset next"), other("holdfast topic publish t 2"))
+    expect("another source may share the target", messages(there, "t"), "1 2")
+
+
 def test_relay_needs_the_permissions_of_the_manual(lab: Lab) -> None:
     sh = start(lab)
     sh.add_user("reader", "read --topic t")

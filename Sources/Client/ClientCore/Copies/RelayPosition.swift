@@ -53,6 +53,19 @@ package struct RelayPosition: Hashable, Sendable {
 
     package var copiesTopic: Bool { !target.isEmpty && target != Self.function }
 
+    /// Whether a message has taken effect since the relay's start, or since it has last skipped some.
+    package var hasAdvanced: Bool { next > since }
+
+    /// Whether this is the position of a relay from that source into that target.
+    package func connects(_ source: TopicFacts, to copies: TopicFacts) -> Bool {
+        topic == source.place.name && CopyPlace(topic, at: cursor).history == source.place.history
+            && target == copies.place.name && !lacksCopies(in: copies)
+    }
+
+    package mutating func record(target copies: TopicFacts) {
+        (target, targetStart) = (copies.place.name, copies.initial)
+    }
+
     /// Why a relay must stop; nil if it may continue.
     ///
     /// - Parameter copies: nil if the target is no topic, or does not exist.
@@ -89,7 +102,7 @@ package struct RelayPosition: Hashable, Sendable {
         since revision: Int64, at cursor: String, fedBy feeders: [CopyRoute.Feeder], into copies: TopicFacts?
     ) throws(ReaderStop) {
         guard let copies, !lacksCopies(in: copies) else { throw .targetDeleted }
-        (target, targetStart) = (copies.place.name, copies.initial)
+        record(target: copies)
         try route.admit(
             from: CopyPlace(topic, at: cursor), since: revision, fedBy: feeders, to: copies.place, overlap: ==)
     }

@@ -88,6 +88,7 @@ extension TopicRelay {
         try await requireCurrentClusters()
         let known = try parse(stored.known, into: target)
         let state = try await inspect(known, into: target)
+        if known == nil { try await requireNoTwin(of: state.source, into: state.copies) }
         if let stop = state.stop { throw stop }
         let (cursor, first) = (ReaderCursor(state.cursor.text), known?.next ?? state.status.firstOffset)
         _ = try await feeders(of: target, at: cursor)
@@ -100,7 +101,9 @@ extension TopicRelay {
             var position =
                 known
                 ?? RelayPosition(at: rest.first?.offset ?? first, of: state.source, into: Self.escaped(target), copies)
-            if known == nil { try await commit([], &position, stored, at: cursor, apply) }
+            if let copies, position.target.isEmpty { position.record(target: copies) }
+            if position != known { try await commit([], &position, stored, at: cursor, apply) }
+            if !position.hasAdvanced { try await requireNoTwin(of: state.source, into: copies) }
             while true {
                 if rest.isEmpty { (rest, size) = (try await next(of: messages), min(2 * size, most)) }
                 if copies != nil, let revision = rest.first?.revision.number {

@@ -89,6 +89,7 @@ public struct TopicRelay: Sendable {
             return try await destination.transaction { scope in
                 let old = try parse(try await scope.get(key), into: target)
                 let state = try await inspect(old, into: target)
+                if old == nil { try await requireNoTwin(of: state.source, into: state.copies) }
                 let position =
                     if let start { try await starting(at: start, state) } else { try await continuing(old, state) }
                 if position != old { scope.put(key, Value(position.text)) }
@@ -190,6 +191,33 @@ public struct TopicRelay: Sendable {
             escaped(topic.name), cursor: cursor.text, initial: found.initial,
             offsets: min(found.first, found.next)..<found.next)
         return (TopicStatus(found), facts)
+    }
+
+    /// Fails if a relay with another name copies the same topic into the same target, so that each message would arrive
+    /// twice. It sees the positions that the user may read.
+    ///
+    /// A relay calls this before its first copy, and after it has stored its target. So of two relays that start
+    /// together, the later one finds the earlier one.
+    func requireNoTwin(of source: TopicFacts, into copies: TopicFacts?) async throws(HoldfastError) {
+        guard let copies else { return }
+        let keys: [KeyValue]
+        do throws(HoldfastError) {
+            keys = try await destination.readableKeys(beginningWith: Array(Self.keyPrefix.utf8)).content
+        } catch {
+            guard error.kind == .permissionDenied else { throw error }
+            return
+        }
+        let written = keys.first { $0.key == key }?.modified.number ?? .max
+        for other in keys where other.key != key {
+            guard let position = RelayPosition(other.value.description), position.connects(source, to: copies),
+                position.hasAdvanced || other.modified.number < written
+            else { continue }
+            let twin = String(decoding: other.key.bytes.dropFirst(Self.keyPrefix.utf8.count), as: UTF8.self)
+            throw HoldfastError(
+                .exists, .notApplied,
+                "relay \(twin) already copies topic \(topic.name) into this target, so relay \(name) would copy each message again. Give all processes the same --name. If relay \(twin) is no longer used, delete the key \(other.key) in the destination"
+            )
+        }
     }
 
     /// Reports the offset, which shows a missing permission before anything changes, and creates a missing target.

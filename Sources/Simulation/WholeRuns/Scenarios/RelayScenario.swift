@@ -15,6 +15,8 @@ struct RelayScenario {
     private var topic: String
     private var target: String
     private var name: String
+    /// The name of the relay in the other direction.
+    private var oppositeName: String
     private let retention: Topic.Retention
     /// What the topic in the destination must have.
     private let expected = Guarded<[Value]>([])
@@ -27,6 +29,7 @@ struct RelayScenario {
         (self.sites, topic) = (sites, "topic-\(round)")
         target = sites.commands.pick([topic, "copies-\(round)"])
         name = sites.commands.pick([target, target, "relay-\(round)"])
+        oppositeName = topic
         retention = Topic.Retention(messages: sites.commands.pick([nil, 500]))
     }
 
@@ -166,7 +169,8 @@ struct RelayScenario {
     /// Reverses the direction. The opposite relay must not copy the copied messages back.
     private func turn() async throws -> RelayScenario {
         var back = self
-        (back.sites, back.topic, back.target, back.name) = (sites.reversed, target, topic, topic)
+        (back.sites, back.topic, back.target) = (sites.reversed, target, topic)
+        (back.name, back.oppositeName) = (oppositeName, name)
         let before = try await back.copies()
         expected.change { $0 = before }
         if commands.happens(oneIn: 2) { try await back.expectStop() }
@@ -180,6 +184,7 @@ struct RelayScenario {
             [topic, "--name=loop"] + sites.looped.flags(),
             [topic, "--into=other", "--name=\(name)"] + sites.flags(),
             [topic, "--into=other", "--name=\(name)", "--reset=oldest"] + sites.flags(),
+            [topic, "--into=\(target)", "--name=twin", "--reset=oldest"] + sites.flags(),
             ["missing"] + sites.flags(),
         ]
         try await commands.expect(1, "relay", commands.pick(lines))

@@ -305,6 +305,9 @@ RELAYS = [
          "--reset", TOPIC + RELAY_ONE),
     Step("its target has messages", f"{{+{RELAY} --reset oldest+}}\n{RELAY_ONE}", "--reset",
          TOPIC + "there topic configure t; there topic publish t own"),
+    Step("a relay another name", f"""
+         {{+there del holdfast/relays/t+}}
+         {RELAY} --into t --name new --reset next""", "already copies", TOPIC + RELAY_ONE),
     Step("must miss nothing", f"""
          {{+{RELAY} --reset oldest+}}
          stop 3379; exits_with 124 timeout 5 {RELAY}
