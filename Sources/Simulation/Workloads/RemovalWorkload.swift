@@ -69,7 +69,12 @@ package final class RemovalWorkload: Workload {
         let names = client.uniqueNames(in: name)
         for _ in 0..<2 { try await names.define() }
         let version = try await names.definition()?.version ?? 0
-        try await names.createIfMissing(NamePolicy(comparing: ["ascii-lowercase"]))
+        do throws(HoldfastError) {
+            try await names.createIfMissing(NamePolicy(comparing: ["ascii-lowercase"]))
+            host.violate(.oneOwner, "namespace \(name) lacks a step that a program has asked for")
+        } catch {
+            guard error.code == .exists else { throw error }
+        }
         for value in ["x", "X"] { _ = try await names.claim(value, for: value) }
         let effect = try await names.define(
             NamePolicy(comparing: ["ascii-lowercase"]), replacing: version, isRehearsal: true)

@@ -877,6 +877,11 @@ def test_names_and_topics(lab: Lab) -> None:
         lambda: holdfast.create_group("g", 2),
     ]:
         expect("it is created once", [create(), create()], [True, False])
+    expect("a namespace may have further steps", holdfast.create_namespace("users"), False)
+    with raises("but must have those that are asked for", client.Conflict):
+        holdfast.create_namespace("users", ["unicode", "lookalike"])
+    with raises("a group must have the partitions that are asked for", client.Conflict):
+        holdfast.create_group("g", 3)
     holdfast.claim("users", "Ann", "7", ttl=600, metadata="m")
     holdfast.confirm_claim("users", "ann", "7")
     with raises("a name has one owner", client.Conflict):

@@ -9,16 +9,31 @@ extension UniqueNames {
     /// Creates the namespace unless it exists. An existing one keeps its policy, so a program can call this at every start.
     ///
     /// - Returns: false if it existed. Calls at the same time with the same policy may all return true.
+    /// - Throws: ``HoldfastError/Code/exists`` if it exists and lacks one of the steps.
     @discardableResult
     public func createIfMissing(_ policy: NamePolicy = NamePolicy()) async throws(HoldfastError) -> Bool {
-        guard try await definition() == nil else { return false }
+        guard try await !exists(with: policy.steps) else { return false }
         do throws(HoldfastError) {
             try await define(policy)
             return true
         } catch {
             guard error.code == .exists else { throw error }
+            _ = try await exists(with: policy.steps)
             return false
         }
+    }
+
+    /// Throws if the namespace lacks one of the steps.
+    private func exists(with steps: [String]) async throws(HoldfastError) -> Bool {
+        guard let known = try await definition()?.policy.steps else { return false }
+        let missing = steps.filter { !known.contains($0) }
+        guard missing.isEmpty else {
+            throw HoldfastError(
+                .exists, .notApplied,
+                "namespace \(namespace) exists without the steps \(missing.joined(separator: ",")), so names that they make equal can have different owners: add them with `holdfast unique configure --steps`"
+            )
+        }
+        return true
     }
 
     /// Creates the namespace, or replaces its policy. Claims are never merged: if two of them are equal under the new policy,

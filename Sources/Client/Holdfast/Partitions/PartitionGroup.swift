@@ -18,11 +18,29 @@ public struct PartitionGroup: Sendable {
     /// The topic and how it is divided, for workers that join a consumer group.
     var consumes: JoinConsumersRequest?
 
-    /// Creates the group unless it exists. An existing one keeps all its settings, also its number of partitions, so a program can call this at every start.
+    /// Creates the group unless it exists. An existing one keeps its settings, so a program can call this at every start.
     ///
     /// - Returns: whether this call has created it.
+    /// - Throws: ``HoldfastError/Code/exists`` if it exists with another number of partitions.
     @discardableResult
     public func createIfMissing(_ settings: PartitionSettings) async throws(HoldfastError) -> Bool {
+        guard try await !create(settings) else { return true }
+        let found: Int
+        do throws(HoldfastError) { found = Int(try await table().routes.settings.partitions) } catch {
+            guard error.kind == .notFound else { throw error }
+            return false
+        }
+        guard found == settings.partitions else {
+            throw HoldfastError(
+                .exists, .notApplied,
+                "group \(name) exists with \(found) partitions, not \(settings.partitions): use that number, or another name"
+            )
+        }
+        return false
+    }
+
+    /// Returns false, and changes nothing, if the group exists.
+    func create(_ settings: PartitionSettings) async throws(HoldfastError) -> Bool {
         let record = Key("\0holdfast/partition/\(name)/settings")
         guard let condition = try await client.conditionUnlessExists(record) else { return false }
         var request = ConfigurePartitionsRequest()

@@ -259,7 +259,7 @@ extension PartitionGroup {
         var wanted = PartitionSettings(partitions: partitions)
         // Record the use in the note, because workers that start together find no positions yet.
         wanted.note = use.text
-        guard try await !createIfMissing(wanted) else { return }
+        guard try await !create(wanted) else { return }
         let table = try await table()
         guard table.count == partitions else {
             throw HoldfastError(

@@ -39,14 +39,13 @@ class Names(Keys):
         """Creates it unless it exists, and returns whether it is new. `steps` say which names count as the same.
 
         holdfast.create_namespace("users", ["unicode", "lookalike"])
+
+        Raises Conflict if it exists and lacks one of the steps.
         """
         if not namespace:
             raise ValueError("the name of the namespace is empty")
-        try:
-            if (await self._read(f"{_UNIQUE}/namespaces", {"name": namespace})).get("namespaces"):
-                return False
-        except NotFound:
-            pass
+        if await self._has_namespace(namespace, steps):
+            return False
         # Without a version it can only create the namespace.
         definition = {"namespace": {"name": namespace, "steps": list(steps)}}
         try:
@@ -54,8 +53,22 @@ class Names(Keys):
         except Conflict as error:
             if error.code not in ("STALE_POLICY", "EXISTS"):
                 raise
+            await self._has_namespace(namespace, steps)
             return False
         return True
+
+    async def _has_namespace(self, namespace: str, steps: Sequence[str]) -> bool:
+        """Raises Conflict if it lacks one of the steps."""
+        try:
+            found = (await self._read(f"{_UNIQUE}/namespaces", {"name": namespace})).get("namespaces")
+        except NotFound:
+            return False
+        if found and (missing := [step for step in steps if step not in found[0].get("steps", [])]):
+            raise Conflict(
+                f"namespace {namespace} exists without the steps {','.join(missing)}, so names that they make equal "
+                "can have different owners: add them with `holdfast unique configure --steps`", code="EXISTS"
+            )
+        return bool(found)
 
     async def claim(
         self, namespace: str, name: str, owner: str, *, ttl: float | None = None, metadata: Bytes = b"",

@@ -332,17 +332,23 @@ class _Member:
 
 class Partitions(Keys):
     async def create_group(self, group: str, partitions: int, *, by_load: bool = False, split: bool = False) -> bool:
-        """Creates it unless it exists, and returns whether it is new.
+        """Creates it unless it exists, and returns whether it is new. Raises Conflict if it has other `partitions`.
 
         by_load: partitions move by the load that workers report.
         split: hot ones are also divided.
         """
         record = f"\0holdfast/partition/{group}/settings"
-        if await self.get(record):
-            return False
         settings = {"partitions": partitions, "assignor": "LOAD" if by_load or split else "STICKY", "split": split}
         request = {"group": group, "settings": settings, "transaction": _wire.if_missing(record)}
-        return _wire.has_succeeded(await self._write(f"{_PARTITIONS}/configure", request))
+        if not await self.get(record) and _wire.has_succeeded(await self._write(f"{_PARTITIONS}/configure", request)):
+            return True
+        with contextlib.suppress(NotFound):
+            if (found := (await self.partition_table(group))._initial) != partitions:
+                raise Conflict(
+                    f"group {group} exists with {found} partitions, not {partitions}: use that number, or another name",
+                    code="EXISTS",
+                )
+        return False
 
     async def partition_table(self, group: str) -> PartitionTable:
         """The current owners. A router keeps the table, and reads it again when an owner rejects a key."""

@@ -100,7 +100,7 @@ extension RecipeCallWorkload {
             } else {
                 // Only a replacement has conflicts of claims.
                 let isRejected = result.holdfastError?.code == .exists && kind < 3
-                isRight = !isRejected || kind > 0 && stored.contains { !$0.has(policy) }
+                isRight = !isRejected || stored.contains { !$0.has(policy) }
             }
             return isRight ? nil : "definition \(kind) of \(name) as \(policy) ends with \(result)"
         }

@@ -51,9 +51,12 @@ import TimeTestKit
                 names.createIfMissing(policy),
             ]
             let again = try await [
-                topic.createIfMissing(), group.createIfMissing(partitions: 8), names.createIfMissing(),
+                topic.createIfMissing(), group.createIfMissing(partitions: 4), names.createIfMissing(),
             ]
             #expect(created == [true, true, true] && again == [false, false, false])
+            let stricter = NamePolicy(comparing: ["trim", "unicode"])
+            #expect(try await failure { try await names.createIfMissing(stricter) }?.code == .exists)
+            #expect(try await failure { try await group.createIfMissing(partitions: 8) }?.code == .exists)
             #expect(try await topic.status().retention.messages == 7)
             #expect(try await group.table().settings == settings)
             #expect(try await names.definition()?.version == 1)

@@ -134,6 +134,10 @@ NAMES = [
            holdfast unique configure mail --steps email,ascii-lowercase
            fails+} holdfast unique claim mail ann@x.org 2""", None,
          "holdfast unique configure mail --steps email; holdfast unique claim mail Ann@x.org 1"),
+    Step("without one of its steps", "{+holdfast unique configure users --steps unicode+}\n"
+         + python('holdfast.create_namespace("users", ["unicode"])'), "without the steps", USERS),
+    Step("without one of its steps", python('holdfast.create_group("g", [-8-]{+2+})'), "with 2 partitions",
+         "holdfast partition configure g --partitions 2"),
     Step("reserve a word", "holdfast unique configure mail --steps email --reserved [-admin,-]root@x.org", "admin"),
     Step("with other rules", "holdfast unique import users export.csv {+--keep-rules+}" + IMPORTED, "--keep-rules",
          USERS + """holdfast unique configure old --steps trim; holdfast unique claim old ann account-7
