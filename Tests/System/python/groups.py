@@ -319,6 +319,27 @@ def test_group_with_a_swift_process(lab: Lab) -> None:
         expect("offsets have no route", table.routes_keys, False)
 
 
+def test_overtaken_partition_waits(lab: Lab) -> None:
+    member, holdfast = start(lab)
+    holdfast.publish("orders", *"123456")
+    for number, offset in enumerate([6, 1]):
+        member.call("/holdfast/v1/topics/commit", topic="orders", consumer=f"billing/{number}-of-2", offset=offset)
+    run(*command(member, "topic", "configure", "orders", "--messages", "4"))
+    wait_until("the first message is deleted", lambda: holdfast.topic_status("orders").first == 3)
+    run(*command(member, "topic", "configure", "orders", "--messages", "0"))
+    seen = list[str]()
+
+    def work(messages: PartitionMessages) -> None:
+        seen.extend(message.text for message in messages)
+
+    with mock.patch.object(client._groups, "log") as log, joined(holdfast, "w", work, key=None, partitions=2):
+        wait_until("the partition reports it", lambda: log.warning.called)
+        holdfast.publish("orders", *"78")
+        wait_until("the other partition goes on", lambda: seen == ["6", "8"])
+        run(*command(member, "topic", "reset", "orders", "billing"))
+        wait_until("a reset ends the wait", lambda: seen == list("68357"))
+
+
 def test_one_thread_watches_the_clock(lab: Lab) -> None:
     _, holdfast = start(lab)
     holdfast.create_group("jobs", partitions=20)

@@ -3,6 +3,7 @@
 #endif
 
 internal import HoldfastAPI
+internal import LinuxSystem
 
 /// The messages that this process alone may process for now: all those of a consumer, or those of one partition of a group.
 package struct ConsumerShare: Sendable {
@@ -34,6 +35,34 @@ package struct ConsumerShare: Sendable {
                 _ = try await topic.client.transaction { (_: inout Transaction) in }
                 // A concurrent reset may carry the stored token too.
                 FencingContext.current.raiseCommitToken(of: consumer, in: topic.name, to: stored + 1)
+            }
+        }
+    }
+
+    /// Runs `body`. If the partition's next message was deleted, it waits for a reset and runs `body` again. If the
+    /// worker ended instead, the other partitions would lose messages too.
+    func runWaitingIfOvertaken(_ body: (ConsumerShare) async throws -> Void) async throws {
+        var reported: Int64?
+        while true {
+            do {
+                return try await body(self)
+            } catch let error as HoldfastError where error.code == .offsetGone && !error.isOfOtherHistory {
+                let status = try await topic.status()
+                let position = status.position(of: consumer) ?? status.firstOffset
+                guard position < status.firstOffset else {
+                    // Without a reset since then, the error is that of another reader in `body`.
+                    guard newerToken(among: try await topic.description().consumers) != nil else { throw error }
+                    throw HoldfastError(.staleToken, .notApplied, "consumer \(consumer) was reset")
+                }
+                if reported != position {
+                    let words = [topic.name, consumer].map(ShellWord.quoted).joined(separator: " ")
+                    topic.client.configuration.log(
+                        .warning, "a partition waits for a reset, because its next message was deleted",
+                        ["consumer": consumer, "remedy": "holdfast topic reset \(words)"])
+                }
+                reported = position
+                // Each attempt passes the deleted messages that belong to other partitions.
+                try await pause(for: .seconds(10))
             }
         }
     }

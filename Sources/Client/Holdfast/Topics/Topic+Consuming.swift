@@ -124,7 +124,7 @@ extension Topic {
                     == (settings.consumers == nil ? settings.partition(byOldHashOf: key) : settings.locate(key).base)
             }
             share.mayBeOwn = { key != nil || $0 % Int64(partitions) == number }
-            try await share.runAfterEachReset(body)
+            try await share.runAfterEachReset { try await $0.runWaitingIfOvertaken(body) }
         }
     }
 

@@ -5,14 +5,19 @@ import math
 from collections.abc import Awaitable, Callable
 
 from . import _wire
+from ._cluster import log
+from ._cursors import is_of_other_history
 from ._holds import RESTARTING
 from ._partitions import _PARTITIONS, Partition, Partitions
 from ._stop import Stop
 from ._subscriptions import Message
 from ._topics import Consuming, Topics, WasReset
 from ._wire import Bytes
+from .errors import HistoryGone
 
 KeyOfMessage = Callable[[Message], Bytes]
+# The pause of a partition whose next message was deleted, before it looks for a reset again.
+_WAIT_SECONDS = 1.0
 
 
 class PartitionConsumer(Consuming):
@@ -25,6 +30,8 @@ class PartitionConsumer(Consuming):
         #: Has the number and the fencing token.
         self.partition = partition
         self._key, self._partitions = key, table._initial
+        #: The offset whose deletion was logged last.
+        self._gone: int | None = None
 
     async def _start(self) -> None:
         """A position must not fall behind the retention: no owner could tell whose a deleted message was."""
@@ -33,6 +40,19 @@ class PartitionConsumer(Consuming):
         messages, size, milliseconds = (limit or math.inf for limit in limits)
         self._backlog = (min(self._partitions, messages / 4), size / 4, min(self._partitions, milliseconds / 4000))
         await super()._start()
+
+    async def _follow_reset_after(self, error: HistoryGone, until: float) -> bool:
+        """Only this partition waits for a reset. If the worker ended, the other partitions would lose messages too."""
+        try:
+            return await super()._follow_reset_after(error, until)
+        except HistoryGone as gone:
+            if is_of_other_history(gone):
+                raise
+            if self._gone != self._offset:
+                self._gone = self._offset
+                log.warning("%s waits: %s", self.partition.name, gone.message)
+        await self._runtime.signal().wait(max(0, min(until - self._runtime.now(), _WAIT_SECONDS)))
+        return self._runtime.now() < until
 
     def _is_own(self, message: Message) -> bool:
         if self._key:

@@ -64,4 +64,22 @@ import TimeTestKit
             #expect(try await client.pairs(.key("done")) == ["done=a"])
         }
     }
+
+    @Test func `only the partition whose next message was deleted waits for a reset`() async throws {
+        try await withTestServer { client in
+            let (topic, seen) = (client.topic("orders"), Record<Int64>())
+            try await topic.configure()
+            try await topic.publish((1...6).map { Value("\($0)") })
+            for (number, offset) in [(0, 6), (1, 1)] { try await topic.commit(Int64(offset), of: "g/\(number)-of-2") }
+            try await topic.configure(keeping: .init(messages: 4))
+            try await eventually { try await topic.status().firstOffset == 3 }
+            try await during({
+                try await topic.consume(inGroup: "g", partitions: 2, timeToLive: .seconds(600)) { seen.add($0.offset) }
+            }) {
+                try await eventually { try await topic.status().consumers["g/0-of-2"] == 7 }
+                _ = try await topic.reset("g", to: nil)
+                try await eventually { seen.all == [6, 3, 5] }
+            }
+        }
+    }
 }
