@@ -219,6 +219,17 @@ def test_consumers_that_look_like_a_group(lab: Lab) -> None:
     sh.until("holdfast topic info t | grep 'year/0-of-2: next offset 5'")
 
 
+def test_consumer_leaves_an_idle_partition_group_alone(lab: Lab) -> None:
+    sh, join = start(lab), "holdfast partition join g worker --rejoin 0s -- sh -c 'echo owns; exec sleep 600'"
+    sh("holdfast partition configure g --partitions 2; holdfast partition configure unused --partitions 2")
+    worker = sh.start("worker", join)
+    worker.wait_for_output("owns")
+    worker.stop()
+    sh.fails(GROUP, "other workers have used")
+    sh.start("again", join).wait_for_output("owns")
+    sh.start("consumer", GROUP.replace(" g ", " unused ")).wait_for_output("4")
+
+
 def test_positions_of_a_group_that_has_another_topic_now(lab: Lab) -> None:
     sh = start(lab)
     group = sh.start("old", GROUP)

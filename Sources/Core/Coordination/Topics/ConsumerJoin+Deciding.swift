@@ -25,6 +25,12 @@ extension ConsumerJoin {
                 .exists, "consumer group \(text) has \(state.settings.partitions) partitions, not \(partitions)",
                 current: Int64(state.settings.partitions))
         }
+        guard !positions.isEmpty || !state.wasUsedByOtherWorkers else {
+            throw RegistryError(
+                .exists,
+                "\(text) is a partition group that other workers have used, and they could not join it again: use another name. If the group is no longer used, `holdfast partition remove` deletes it"
+            )
+        }
         let possible =
             state.settings.consumers.map { $0.topic == topic && $0.key == key ? [$0] : [] }
             ?? [newGroup, oldGroup].filter { $0.fits(state) }
@@ -102,6 +108,13 @@ extension ConsumerGroup {
 }
 
 extension PartitionGroup {
+    /// Whether partitions have had owners, who have left no sign that they were consumers. The caller checks for their
+    /// positions.
+    fileprivate var wasUsedByOtherWorkers: Bool {
+        settings.consumers == nil && members.isEmpty && !ConsumerGroup.isStatement(settings.note)
+            && partitions.contains { $0.epoch != .zero }
+    }
+
     /// What the group is used for, as text for errors.
     fileprivate var use: String {
         if let consumers = settings.consumers {

@@ -96,6 +96,9 @@ CONSUMERS = [
          consume t billing --group --key-field 1; holdfast topic publish t "bob desk"
          run_until 'rm ran' [-$OLD-]{+holdfast+} topic consume t billing --group --key-field 1 -- touch ran""",
          "in another way", TOPIC),
+    Step("other workers have used", "{+holdfast partition remove g+}\nconsume t g --group --partitions 1",
+         "other workers have used", TOPIC + """holdfast partition configure g --partitions 1
+         run_until 'rm ran' holdfast partition join g worker --rejoin 0s -- sh -c 'touch ran; exec sleep 600'"""),
     Step("names a position", """
          consume t billing --group --partitions 1 --key-field 1
          has billing/0-of-1-[-by-]{+key+}-1 "$(holdfast topic info t)" """,
