@@ -146,7 +146,7 @@ extension CommandRunner {
         let state =
             keepsRevisions
             ? try moment.restoredAtSameRevision(from: digest)
-            : try moment.restored(from: digest, raisedBy: raise, keepingLeases: keepsLeases)
+            : try moment.restored(from: digest, raisedBy: raise, keepingLeases: keepsLeases, later: source.latest ?? [])
         if let problem = source.problem(with: state.auth, of: backup.state.auth, flags: flags) {
             run.violate(.permission, "the restored cluster \(problem)")
         }

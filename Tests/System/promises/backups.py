@@ -1,6 +1,7 @@
 """Scheduled backups whose disk or folder does not fit the cluster."""
 
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -88,3 +89,19 @@ def test_late_member_of_a_cluster_that_was_set_back(lab: Lab) -> None:
         sh.member.put("key", "current")
     late.start(*flags).process.wait_for_output("new backups go to another folder")
     put_and_wait(sh, "current", old)
+
+
+def start_with_backups(lab: Lab) -> Shell:
+    sh = Shell(lab.member("--backup-directory", "backups", "--backup-interval", "8760h", "--bcrypt-cost", 4).start())
+    sh.wait_for_history()
+    put_and_wait(sh, "first")
+    return sh
+
+
+def test_restore_waits_for_a_holder_after_its_moment(lab: Lab) -> None:
+    sh = start_with_backups(lab)
+    moment = sh.member.put("key", "early")
+    sh("holdfast lock job --ttl 1h -- true")
+    sh.member.stop()
+    output = lab.member().restore("backups", "--to-revision", moment)
+    expect("it waits for the TTL", re.findall(r"wait for (\d+) s", output), ["3600"])

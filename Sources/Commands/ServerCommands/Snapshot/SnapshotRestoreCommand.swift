@@ -204,7 +204,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
         let access = try RestoredAccess(
             of: backup.auth, later: ignoresLater ? [] : latest?.map(\.auth), undoesChanges: restoresAccess,
             mayBeOpen: allowsNoAuthentication)
-        stored.access = access.limited
+        (stored.access, stored.laterStates) = (access.limited, latest ?? [])
         var warnings = access.notes
         if latest?.contains(where: { Self.hasOtherPolicies(backup, $0) }) == true {
             warnings.append("quotas or audited ranges were changed after this moment: repeat those changes")

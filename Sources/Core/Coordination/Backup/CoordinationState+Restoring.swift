@@ -27,14 +27,29 @@ extension CoordinationState {
     /// - A key with a TTL depends on no client, and keeps the time that it had left.
     ///
     /// See ``restoredAtSameRevision(from:)`` for everything else.
+    ///
+    /// - Parameter later: states that the old cluster had after this one. The recovery waits for their holders too.
     public func restored(
-        from digest: SHA256Digest, raisedBy raise: Int64, keepingLeases: Bool = false
+        from digest: SHA256Digest, raisedBy raise: Int64, keepingLeases: Bool = false, later: [CoordinationState] = []
     ) throws(RestoreError) -> CoordinationState {
         // The store of a mirror or a migration is empty until its copy takes that place.
         guard !isMigrating else { return try restoredAtSameRevision(from: digest) }
         let (number, overflow) = revision.number.addingReportingOverflow(max(raise, Self.firstRaise(of: revision)))
         guard !overflow, number <= VersionedStore.revisionMax else { throw .numbersExhausted }
-        return try restored(from: digest, raisedTo: Revision(number), keepingLeases: keepingLeases)
+        var (state, digest) = (self, digest)
+        if let hold = later.map(\.longestKnownHold).max(), hold > longestKnownHold {
+            state.history.longestHoldMilliseconds = hold
+            // Members notice if they have read different later files.
+            var bytes = digest.bytes
+            bytes.appendBigEndian(hold)
+            digest = SHA256.of(bytes)
+        }
+        return try state.restored(from: digest, raisedTo: Revision(number), keepingLeases: keepingLeases)
+    }
+
+    /// For how many milliseconds a holder of this state may keep working.
+    private var longestKnownHold: UInt64 {
+        max(history.longestHoldMilliseconds, longestHold(of: leases.attached, in: view), Recovery.millisecondsMin)
     }
 
     /// This state as the start of another cluster: at index 1, before the first term. It keeps its revisions and their history,

@@ -55,7 +55,7 @@ extension CoordinationState {
     }
 
     /// Holds that began below ``Feature/oneLock`` are not recorded, but their leases may be known.
-    private func longestHold(of leased: LeasedKeys, in view: StoreView) -> UInt64 {
+    func longestHold(of leased: LeasedKeys, in view: StoreView) -> UInt64 {
         leased.leases.flatMap { id in
             leased.keys(of: id).compactMap { Self.delayOfHold($0, of: id, in: view) }
                 .map { $0 + (leases[id]?.timeToLive.milliseconds ?? 0) }

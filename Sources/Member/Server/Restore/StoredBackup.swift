@@ -18,6 +18,8 @@ package struct StoredBackup {
 
     /// The users and roles to restore, if they are not those of the contents.
     package var access: AuthStore?
+    /// The latest known states of the old cluster, whose holders may still be working.
+    package var laterStates: [CoordinationState] = []
 
     private static let databasePath = "member/snap/db"
 
@@ -137,7 +139,7 @@ package struct StoredBackup {
             switch continuation {
             case .sameRevision: return try state.restoredAtSameRevision(from: digest)
             case .newHistory(let raise, let keepsLeases):
-                return try state.restored(from: digest, raisedBy: raise, keepingLeases: keepsLeases)
+                return try state.restored(from: digest, raisedBy: raise, keepingLeases: keepsLeases, later: laterStates)
             }
         } catch {
             throw SnapshotError("\(path): its revision cannot be raised by that much")
