@@ -380,6 +380,8 @@ final class MirrorCopy {
     }
 
     private func leases(of versions: [StoredVersion], at revision: MVCC.Revision) async throws -> [KeyLease] {
+        // The second site must know the TTL of a hold before it has its key.
+        if try await source.noteHolds(in: versions) { try await report(sourceRevision: reported.sourceRevision) }
         let leases = try await source.keyLeases(of: versions, at: revision)
         guard !leases.isEmpty, claimed.featureLevel < Feature.keyCommands.level else { return leases }
         claimed.featureLevel = try await target.migrationStatus().featureLevel
@@ -393,7 +395,7 @@ final class MirrorCopy {
         let lag = UInt32(clamping: Int((clock.now - caughtUpAt) / .milliseconds(1)) + 1)
         (request.sourceHistory, request.sourceBookmark) = (history, source.cursor.text)
         request.sourceMilliseconds = source.time?.milliseconds ?? 0
-        request.longestHoldMilliseconds = source.time?.longestHoldMilliseconds ?? 0
+        request.longestHoldMilliseconds = source.longestHoldMilliseconds
         request.completeUnixMilliseconds = now - min(now, UInt64(lag))
         let report = MirrorReport(prefix: prefix, sourceRevision: sourceRevision ?? goal.revision, lagMilliseconds: lag)
         try await send(.report(report), request)

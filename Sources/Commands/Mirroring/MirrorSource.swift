@@ -22,6 +22,10 @@ final class MirrorSource {
     private(set) var clusterID: UInt64 = 0
     /// Nil for etcd.
     private(set) var time: TimeResponse? = TimeResponse()
+    private var etcdHolds = EtcdHolds()
+
+    /// For how long a takeover must wait for the holders of the first site.
+    var longestHoldMilliseconds: UInt64 { time?.longestHoldMilliseconds ?? etcdHolds.longestMilliseconds }
 
     init(_ client: HoldfastClient, prefix: [UInt8]) { (plain, self.prefix) = (client, prefix) }
 
@@ -74,6 +78,14 @@ final class MirrorSource {
             throw HoldfastError(.unavailable, .notApplied, "the first site was moved")
         }
         return MVCC.Revision(header.revision)
+    }
+
+    /// Makes ``longestHoldMilliseconds`` cover the holds among these versions. Returns whether it has risen.
+    func noteHolds(in versions: [StoredVersion]) async throws -> Bool {
+        guard time == nil else { return false }
+        let before = longestHoldMilliseconds
+        try await etcdHolds.note(versions, of: plain)
+        return longestHoldMilliseconds > before
     }
 
     /// The leases of the keys with a TTL among these versions, in one call. No lease may have ended at `revision`.

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import shutil
 import signal
 
@@ -435,3 +436,26 @@ def test_restore_after_an_undone_move(lab: Lab) -> None:
     sh("holdfast topic publish t new; holdfast snapshot save move.db")
     restore(first)
     sh.fails(f"{line} --reset continue", "was set back")
+
+
+def test_takeover_waits_for_a_holder_from_etcd(lab: Lab) -> None:
+    sh, migrated = Shell(lab.member(server=programs.etcd_3_5()).start()), Shell(lab.member().start())
+    sh.start("holder", "holdfast lock L --ttl 3600 -- sh -c 'echo held; sleep 600'").wait_for_output("held")
+
+    def take_over(name: str, first: Member) -> None:
+        second = Shell(lab.member().start())
+        second.wait_for_history()
+        mirror = sh.start(name, f"holdfast mirror start --from {first.endpoint} --to {second.member.endpoint}")
+        mirror.wait_for_output("and following")
+        mirror.stop()
+        output = sh(f"holdfast mirror takeover --force --to {second.member.endpoint} 2>&1")
+        expect(f"{name}: it waits for the TTL", [int(wait) > 3000 for wait in re.findall(r"wait for (\d+) s", output)],
+               [True])
+
+    take_over("direct", sh.member)
+    migrated.wait_for_history()
+    sh(f"holdfast snapshot save etcd.db; holdfast migrate --from {sh.member.endpoint} --to {migrated.member.endpoint}")
+    take_over("migrated", migrated.member)
+    imported = Shell(lab.cluster(1).restore("etcd.db", "--keep-revisions").start()[0])
+    imported.wait_for_history()
+    take_over("imported", imported.member)

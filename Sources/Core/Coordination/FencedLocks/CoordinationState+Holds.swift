@@ -56,6 +56,11 @@ extension CoordinationState {
         history.longestHoldMilliseconds = milliseconds
     }
 
+    /// Records the holds that no request has recorded: those that came from etcd, or began below ``Feature/oneLock``.
+    mutating func noteExistingHolds() {
+        if allows(.oneLock) { noteHold(for: longestHold(of: leases.attached, in: view)) }
+    }
+
     /// The lock delay of the hold, or of the request for one, that a key of a lease stands for; nil for other keys.
     static func delayOfHold(_ key: [UInt8], of lease: LeaseID, in view: StoreView) -> UInt64? {
         if LockName.entry(ofKey: key) != nil { return view.get(key).flatMap(FencedLockEntry.init)?.delayMilliseconds }

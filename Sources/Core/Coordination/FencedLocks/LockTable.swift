@@ -188,5 +188,6 @@ extension CoordinationState {
         history.inheritsLocksThrough = revision
         buildIndexes()
         if !lockTable.hasInheritedKeys { history.inheritsLocksThrough = nil }
+        noteExistingHolds()
     }
 }

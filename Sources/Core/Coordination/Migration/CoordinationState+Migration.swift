@@ -92,8 +92,14 @@ extension CoordinationState {
             }
             copy.tables = []
             protect(&copy, by: rules)
-        case .report(let report):
+        case .report(var report):
             let now = time(at: place)
+            // A mirror of etcd knows only the holds that it has seen since its start.
+            if let earlier = copy.mirror?.report.details?.longestHoldMilliseconds, let details = report.details,
+                details.sourceBookmark != nil
+            {
+                report.details?.longestHoldMilliseconds = max(earlier, details.longestHoldMilliseconds)
+            }
             copy.mirror = copy.newKeys == nil ? MirrorState(report, at: now) : copy.mirror?.aged(by: report, at: now)
             // A takeover keeps no history.
             if copy.complete > .zero { copy.keys.compact(to: copy.complete) }

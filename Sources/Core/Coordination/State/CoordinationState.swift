@@ -240,7 +240,9 @@ public struct CoordinationState: Sendable {
         case .raiseFeatureLevel(let level):
             // What each member has recorded so far depends on when it was started.
             if !allows(.revisionTimes), level >= Feature.revisionTimes.level { revisionTimes = RevisionTimes() }
+            let recordedHolds = allows(.oneLock)
             featureLevel = max(featureLevel, level)
+            if !recordedHolds { noteExistingHolds() }
             if history.timelines.current == 0 { beginTimeline(at: place) }
             return finish(.raiseFeatureLevel, at: place, about: payload)
         case .pledgeVote(let pledge):
