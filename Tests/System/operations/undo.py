@@ -97,6 +97,10 @@ def test_history_is_compacted_during_the_run(lab: Lab) -> None:
     run(*holdfast, "quota", "set", "prefix", "orders/", "--writes", 1_000_000)
     [plan] = Path().glob("holdfast-plan-*")
     expect("the run has named its plan", plan.name in first.output())
+    other = lab.member().start()
+    done = attempt(lab.holdfast, "--endpoints", other.endpoint, "import", plan, "--yes")
+    expect("another cluster rejects it",
+           (done.returncode, "another cluster" in done.stderr, other.keys()), (1, True, []))
     second = summary(*holdfast, "import", plan, "--yes")
     expect("the plan has all keys", second["already"] + second.get("put", 0), 10_000)
     expect("the last key is back, and the plan is gone",

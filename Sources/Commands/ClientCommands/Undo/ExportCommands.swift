@@ -107,7 +107,8 @@ struct ImportCommand: CheckingCommand {
         let keys = ExportedKeys(file, advice: "The file was changed during the import. Run it again.")
         return try await context.withClient { client in
             if let seen = whole.parser.seen {
-                return try await reconciliation.resume(file, seen: Revision(seen), client, in: context)
+                return try await reconciliation.resume(
+                    file, scope, seen: Revision(seen), cursor: whole.parser.cursor, client, in: context)
             }
             return try await reconciliation.run(
                 scope, from: .init(keys: keys, name: path.printable), client, in: context)

@@ -3,6 +3,7 @@
 #endif
 
 internal import Bytes
+internal import Coordination
 internal import JSON
 internal import LinuxSystem
 
@@ -18,7 +19,7 @@ internal import LinuxSystem
 /// A *plan* has only the keys that a run is going to write, with what it has seen of each. A key without `value` is to be deleted, and one
 /// without `old` was missing.
 ///
-///     {"holdfast_plan":1,"prefix":"config/","revision":57}
+///     {"holdfast_plan":1,"prefix":"config/","revision":57,"cursor":"9c1e07a2-18c6e1f3a0b4d2e5-57"}
 ///     {"key":"config/region","value":"eu","old":"us","modified":55}
 ///     {"keys":1}
 enum ExportFormat {
@@ -29,8 +30,11 @@ enum ExportFormat {
         case plan = "holdfast_plan"
     }
 
-    static func firstLine(of kind: Kind = .export, prefix: [UInt8], revision: Int64) -> [UInt8] {
-        line([(kind.rawValue, .number(version)), member("prefix", prefix), ("revision", .number(revision))])
+    /// - Parameter cursor: names the history to which the revision belongs.
+    static func firstLine(of kind: Kind = .export, prefix: [UInt8], revision: Int64, cursor: String? = nil) -> [UInt8] {
+        line(
+            [(kind.rawValue, .number(version)), member("prefix", prefix), ("revision", .number(revision))]
+                + (cursor.map { [member("cursor", Array($0.utf8))] } ?? []))
     }
 
     static func line(planning difference: RangeDifference) -> [UInt8] {
@@ -66,6 +70,8 @@ struct ExportParser {
     private let side: RangeComparison.Side
     /// The revision that a plan has seen; nil for an export.
     private(set) var seen: Int64?
+    /// The cursor of the cluster that the file comes from; nil if it has none.
+    private(set) var cursor: String?
     /// Nil before the first line is complete.
     private(set) var scope: PrefixScope?
     private(set) var keys = 0
@@ -113,6 +119,7 @@ struct ExportParser {
                 throw error("this is not a file of `holdfast export` in UTF-8, or it is from a later release")
             }
             (self.scope, seen) = (scope, kind == .plan ? members.numbers["revision"] ?? 0 : nil)
+            cursor = members.bytes["cursor"].flatMap { Cursor(String(decoding: $0, as: UTF8.self))?.text }
             return nil
         }
         if let members, members.count == 1, let count = members.numbers["keys"] {

@@ -15,13 +15,13 @@ final class PlanFile {
     private var (size, keys) = (0, 0)
 
     /// - Parameter job: names the cluster and the source.
-    init(for job: String, _ scope: PrefixScope, seen: Revision, environment: [String: String]) {
+    init(for job: String, _ scope: PrefixScope, seen: Revision, cursor: String, environment: [String: String]) {
         var hash = StableHash()
         for part in [Array(job.utf8), scope.prefix] { hash.add(part) }
         folder = environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/var/tmp"
         stem = "holdfast-plan-\(String(hash.value & 0xFFFF_FFFF_FFFF, radix: 16))-"
         name = "\(stem)\(String(SystemRandom.seed() & 0xFFFF_FFFF_FFFF, radix: 16)).jsonl"
-        firstLine = ExportFormat.firstLine(of: .plan, prefix: scope.prefix, revision: seen.number)
+        firstLine = ExportFormat.firstLine(of: .plan, prefix: scope.prefix, revision: seen.number, cursor: cursor)
     }
 
     func add(_ differences: [RangeDifference]) throws(CommandError) {

@@ -42,3 +42,16 @@ struct PrefixScope: Hashable, Sendable {
 
     private var surroundsOwnKeys: Bool { prefix.count < Self.own.count && Self.own.starts(with: prefix) }
 }
+
+extension HoldfastClient {
+    /// A client whose calls fail unless the cluster continues the cursor of a file. Nil if it does not, or there is no cursor.
+    func continuing(_ cursor: String?, in scope: PrefixScope) async throws(HoldfastError) -> HoldfastClient? {
+        guard let cursor else { return nil }
+        let client = reading(ReaderCursor(cursor))
+        do throws(HoldfastError) { _ = try await client.currentRevision(readableIn: scope.range) } catch {
+            guard error.isOfOtherHistory else { throw error }
+            return nil
+        }
+        return client
+    }
+}

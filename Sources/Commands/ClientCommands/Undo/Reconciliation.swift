@@ -51,6 +51,9 @@ struct Reconciliation: Sendable {
     func run(_ scope: PrefixScope, from source: Source, _ client: HoldfastClient, in context: CommandContext)
         async throws -> ExitCode
     {
+        // The plan is right only for the history that it was compared with.
+        let cursor = ReaderCursor()
+        let client = client.reading(cursor)
         let seen = try await seenRevision(of: scope, client)
         if let revision = source.revision, revision > seen {
             throw CommandError("revision \(revision) is later than revision \(seen), with which it is compared")
@@ -58,7 +61,7 @@ struct Reconciliation: Sendable {
         let flags = (source.flags.map { "\($0), and " } ?? "") + "--seen-revision \(seen)"
         var report = ReconciliationReport(context, writes: writes, deletesExtra: deletesExtra)
         let job = "\(client.configuration.endpoints) \(source.name)"
-        let plan = PlanFile(for: job, scope, seen: seen, environment: context.environment)
+        let plan = PlanFile(for: job, scope, seen: seen, cursor: cursor.text, environment: context.environment)
         let planned: ExportedKeys.OpenFile?
         do {
             let actual = ClusterRange(scope.ranges, at: seen, of: client)
@@ -87,14 +90,20 @@ struct Reconciliation: Sendable {
     }
 
     /// Shows the plan of an earlier run, or makes its writes and deletes it.
-    func resume(_ plan: ExportedKeys.OpenFile, seen: Revision, _ client: HoldfastClient, in context: CommandContext)
-        async throws -> ExitCode
-    {
+    func resume(
+        _ plan: ExportedKeys.OpenFile, _ scope: PrefixScope, seen: Revision, cursor: String?, _ client: HoldfastClient,
+        in context: CommandContext
+    ) async throws -> ExitCode {
         guard self.seen == nil, !deletesExtra else {
             throw CommandError("a plan has its own seen revision and deletions: give only --yes. Nothing was changed.")
         }
         var report = ReconciliationReport(context, writes: writes, deletesExtra: true)
         if writes {
+            guard let client = try await client.continuing(cursor, in: scope) else {
+                throw CommandError(
+                    "\(plan.file.path.printable) is a plan for another cluster, or for this one before it was restored or set back. Give the --endpoints of the interrupted run, or begin again with a new preview. Nothing was changed."
+                )
+            }
             try await write(plan, client, &report, in: context)
             if !report.hasFailures { PlanFile.delete(at: plan.file.path) }
         } else {
@@ -117,7 +126,7 @@ struct Reconciliation: Sendable {
     ) async throws {
         let continuation = "holdfast import \(plan.file.path.printable) --yes"
         context.showProgress("")
-        context.note("If this run is interrupted, continue it with: \(continuation)")
+        context.note("If this run is interrupted, continue it at the same endpoints with: \(continuation)")
         do {
             try await HoldfastClient.$waitsForRate.withValue(true) {
                 try await read(plan) { planned in
@@ -128,7 +137,9 @@ struct Reconciliation: Sendable {
             }
         } catch let error as HoldfastError {
             context.showProgress("")
-            throw CommandError(error, after: "\(report.written) keys were written", "To continue, run: \(continuation)")
+            throw CommandError(
+                error, after: "\(report.written) keys were written",
+                "To continue, run at the same endpoints: \(continuation)")
         }
     }
 

@@ -71,6 +71,7 @@ struct UndoScenario {
         let saved = first.errors.split(whereSeparator: \.isWhitespace).first { $0.contains("holdfast-plan-") }
             .map(String.init)
         if let saved, Self.exists(saved), commands.happens(oneIn: 2) {
+            try await importElsewhere(saved)
             // The writes of a large undo can cause such a compaction.
             try await site.connected { try await $0.compact(to: Holdfast.Revision(site.revision)) }
             (path, line) = ("import", try [saved, "--yes"] + site.configuration().flags())
@@ -155,6 +156,17 @@ struct UndoScenario {
             let ranges = try? RestorableRange.all(at: directory, identities: [identity].compactMap(\.self))
             return ranges?.last?.lastRevision == site.revision ? nil : "the backup directory lacks the last write"
         }
+    }
+
+    private func importElsewhere(_ plan: String) async throws {
+        let other = SpareSite(in: commands.run.world)
+        defer { other.stop() }
+        try await commands.start(other)
+        let revision = other.revision
+        let result = try await commands.execute("import", [plan, "--yes"] + other.configuration().flags())
+        commands.require(
+            result.code == 1 && other.revision == revision && Self.exists(plan),
+            "a plan must change no other cluster", result)
     }
 
     private func importTruncated(_ line: [String]) async throws {
