@@ -105,3 +105,18 @@ def test_restore_waits_for_a_holder_after_its_moment(lab: Lab) -> None:
     sh.member.stop()
     output = lab.member().restore("backups", "--to-revision", moment)
     expect("it waits for the TTL", re.findall(r"wait for (\d+) s", output), ["3600"])
+
+
+def test_only_an_earlier_copy_is_replaced(lab: Lab) -> None:
+    sh, other = Shell(lab.member().start()), Shell(lab.member().start())
+    other("holdfast put a/key other; holdfast export a/ other.jsonl")
+    sh("echo secret >backup.key; touch a.jsonl saved.db; holdfast export b/ b.jsonl")
+    for value in ["first", "second"]:
+        sh(f"holdfast put a/key {value}; holdfast export a/ a.jsonl; holdfast snapshot save saved.db")
+        expect("an empty or earlier file is replaced", sh(f"grep -l {value} a.jsonl saved.db"), "a.jsonl\nsaved.db")
+    for command, files in [("snapshot save", ["backup.key", "a.jsonl"]),
+                           ("export a/", ["backup.key", "saved.db", "b.jsonl", "other.jsonl"])]:
+        for file in files:
+            before = Path(file).read_bytes()
+            sh.fails(f"holdfast {command} {file}", "it was not replaced")
+            expect(f"{file} stays", Path(file).read_bytes() == before)

@@ -30,7 +30,7 @@ enum BackupOutput {
             throw CommandError(
                 "\(path.printable) is a directory, link, pipe or device. Name a regular file. Nothing was changed.")
         }
-        // Rejects an encrypted file before the download.
+        // Rejects a file that cannot be compared before the download.
         _ = try position(ofFile: path)
         removeAbandoned(of: stem, among: items, in: parent)
         do {
@@ -85,10 +85,17 @@ enum BackupOutput {
         )
     }
 
-    /// Nil if there is no such file, or it is not a backup. Throws if it is encrypted.
+    /// Nil if there is no such file, or it is empty. Throws if it cannot be read as a backup.
     private static func position(ofFile path: String) throws -> BackupPosition? {
         do {
-            return try position(of: AgeReader(path, identities: []))
+            let file = try AgeReader(path, identities: [])
+            guard file.size > 0 else { return nil }
+            guard let position = try position(of: file) else {
+                throw CommandError(
+                    "\(path.printable) is not a backup, or is damaged. It may be the only copy of its data, so it was not replaced. Move it away, or name another file."
+                )
+            }
+            return position
         } catch let error as SystemError where error.errno == .noSuchFile {
             return nil
         } catch is AgeError {

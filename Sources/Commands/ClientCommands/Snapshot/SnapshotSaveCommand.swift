@@ -26,7 +26,7 @@ package struct SnapshotSaveCommand: ClientCommand {
             details: """
                 Downloads from the first endpoint whose member proves, by a linearizable read, that it has every acknowledged write. Without a quorum no member can, and the command fails.
 
-                An existing FILE is replaced only after the new backup is verified. The command fails if FILE is a later backup, one of another cluster, or encrypted.
+                An existing FILE is replaced only if it is an earlier, unencrypted backup of this cluster, and only after the new backup is verified.
                 Variables do not set --timeout here, and --write-out has no effect.
                 """,
             flags: [timeout, connectTimeout, ignoresAlarm, rescue, recipient],

@@ -7,7 +7,8 @@ struct ExportCommand: ClientCommand {
     static let entry = CommandEntry(
         "export", ["PREFIX", "FILE"], "write the keys of a prefix to a file, for `import`",
         details: """
-            The keys are those of one revision, while clients continue. FILE has a JSON object in each line. Only its owner can read it, and only a complete export replaces it.
+            The keys are those of one revision, while clients continue. FILE has a JSON object in each line. Only its owner can read it.
+            An existing FILE is replaced only if it is an earlier export of this prefix and cluster, and only by a complete export.
             Keys with a lease are left out. So are the keys below holdfast/, unless the prefix begins with that.
             """,
         examples: [.init("export config/ config.jsonl", "save the configuration before a change")]
@@ -27,12 +28,14 @@ struct ExportCommand: ClientCommand {
     }
 
     private func export(from client: HoldfastClient, _ context: CommandContext) async throws -> String {
+        let cursor = ReaderCursor()
+        let client = client.reading(cursor)
         let revision = try await client.currentRevision(readableIn: scope.range)
         var source = ClusterRange(scope.ranges, at: revision, of: client)
         var (keys, leased) = (0, 0)
         defer { context.showProgress("") }
-        try await replaceFile { append in
-            try append(ExportFormat.firstLine(prefix: scope.prefix, revision: revision.number))
+        try await replaceFile(client) { append in
+            try append(ExportFormat.firstLine(prefix: scope.prefix, revision: revision.number, cursor: cursor.text))
             while let page = try await source.nextPage() {
                 let kept = page.filter { $0.lease == 0 }
                 try append(kept.flatMap(ExportFormat.line))
@@ -45,16 +48,33 @@ struct ExportCommand: ClientCommand {
             + (leased > 0 ? ", and left out \(leased) with a lease" : "")
     }
 
+    /// Whether the file is empty, or has keys of this prefix from a revision that has led to the cluster's.
+    private func isEarlierExport(of client: HoldfastClient) async throws -> Bool {
+        let start = try File.open(path, .read).read(1 << 20, at: 0)
+        guard let end = start.firstIndex(of: UInt8(ascii: "\n")) else { return start.isEmpty }
+        var parser = ExportParser()
+        _ = try? parser.add(Array(start[...end]))
+        guard parser.scope?.prefix == scope.prefix, parser.seen == nil else { return false }
+        return try await client.continuing(parser.cursor, in: scope) != nil
+    }
+
     /// After an error the file is unchanged.
-    private func replaceFile(_ write: (_ append: ([UInt8]) throws -> Void) async throws -> Void) async throws {
+    private func replaceFile(
+        _ client: HoldfastClient, _ write: (_ append: ([UInt8]) throws -> Void) async throws -> Void
+    ) async throws {
         let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")).map(path.utf8.index(after:)) ?? path.startIndex
         let (folder, name) = (
             String(decoding: path.utf8[..<slash], as: UTF8.self), String(decoding: path.utf8[slash...], as: UTF8.self)
         )
         let parent = try Directory.open(folder.isEmpty ? "." : folder)
-        let isOther = try parent.items().contains { $0.name == name && $0.kind != .file }
-        guard !["", ".", ".."].contains(name), !isOther else {
+        let existing = try parent.items().first { $0.name == name }
+        guard !["", ".", ".."].contains(name), existing?.kind ?? .file == .file else {
             throw CommandError("\(path.printable) is a directory, link, pipe or device. Name a regular file.")
+        }
+        if existing != nil, try await !isEarlierExport(of: client) {
+            throw CommandError(
+                "\(path.printable) is not an earlier export of this prefix and cluster, or is from before a restore. It may be the only copy of its data, so it was not replaced. Move it away, or name another file."
+            )
         }
         let temporary = "holdfast-export.\(String(SystemRandom.seed(), radix: 16)).part"
         do {

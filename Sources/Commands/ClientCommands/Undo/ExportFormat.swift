@@ -9,7 +9,7 @@ internal import LinuxSystem
 
 /// The file of `export`: one JSON object in each line, with the keys in ascending order.
 ///
-///     {"holdfast_export":1,"prefix":"config/","revision":12}
+///     {"holdfast_export":1,"prefix":"config/","revision":12,"cursor":"9c1e07a2-18c6e1f3a0b4d2e5-12"}
 ///     {"key":"config/region","value":"eu"}
 ///     {"key":"config/seed","value_base64":"/wA="}
 ///     {"keys":2}

@@ -88,25 +88,44 @@ extension ServedCommands {
             }
         }
 
-        @Test func `a backup with a wrong hash replaces nothing`() async throws {
-            let hash = SHA256.of([1, 2, 3]).bytes
-            try await BackupOutput.write(to: file) { for piece in [[1, 2], [3], hash] { try $0(piece) } }
-            await #expect(throws: HoldfastError.self) {
-                try await BackupOutput.write(to: file) { for piece in [[1, 2], [4], hash] { try $0(piece) } }
+        /// Two backups of one cluster, each in the pieces of a download.
+        private func downloads() async throws -> (earlier: [[UInt8]], later: [[UInt8]]) {
+            let other = try TemporaryFolder()
+            let paths = ["earlier", "later"].map { "\(other.path)/\($0)" }
+            try await TestServer.run { server in
+                let shell = TestShell(endpoint: server.endpoint)
+                for path in paths {
+                    _ = await shell.run("put", "key", path)
+                    #expect(await shell.run("snapshot", "save", path).code == 0)
+                }
             }
-            #expect(try File.contents(of: file, bytesMax: 100) == [1, 2, 3] + hash)
+            let pieces = try paths.map { path -> [[UInt8]] in
+                let bytes = try File.contents(of: path, bytesMax: .max) ?? []
+                return [Array(bytes.dropLast(32)), Array(bytes.suffix(32))]
+            }
+            #expect(try other.names().count == 2)
+            return (pieces[0], pieces[1])
+        }
+
+        @Test func `a backup with a wrong hash replaces nothing`() async throws {
+            let (earlier, later) = try await downloads()
+            try await BackupOutput.write(to: file) { for piece in earlier { try $0(piece) } }
+            await #expect(throws: HoldfastError.self) {
+                try await BackupOutput.write(to: file) { for piece in [later[0], earlier[1]] { try $0(piece) } }
+            }
+            #expect(try File.contents(of: file, bytesMax: .max) == Array(earlier.joined()))
             #expect(try folder.names() == ["backup"])
         }
 
         @Test func `saves to one path do not mix, and remove what a killed one has left`() async throws {
             for name in ["8000000000000000", "1"] { _ = try File.open("\(file).\(name).part", .create) }
-            let (first, second) = (SHA256.of([1, 2]).bytes, SHA256.of([7, 8, 9]).bytes)
+            let (earlier, later) = try await downloads()
             try await BackupOutput.write(to: file) { add in
-                try add([1, 2])
-                try await BackupOutput.write(to: file) { for piece in [[7, 8, 9], second] { try $0(piece) } }
-                try add(first)
+                try add(later[0])
+                try await BackupOutput.write(to: file) { for piece in earlier { try $0(piece) } }
+                try add(later[1])
             }
-            #expect(try File.contents(of: file, bytesMax: 100) == [1, 2] + first)
+            #expect(try File.contents(of: file, bytesMax: .max) == Array(later.joined()))
             #expect(try folder.names().sorted() == ["backup", "backup.1.part"])
         }
 
