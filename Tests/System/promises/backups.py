@@ -120,3 +120,13 @@ def test_only_an_earlier_copy_is_replaced(lab: Lab) -> None:
             before = Path(file).read_bytes()
             sh.fails(f"holdfast {command} {file}", "it was not replaced")
             expect(f"{file} stays", Path(file).read_bytes() == before)
+
+
+def test_backup_with_lost_writes_is_not_replaced(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    sh("""holdfast put key monday; holdfast snapshot save monday.db
+          holdfast put key tuesday; holdfast snapshot save latest.db""")
+    sh = Shell(lab.cluster(1).restore("monday.db").start()[0])
+    sh.fails("holdfast snapshot save latest.db", "has lost in a restore")
+    sh("grep -q tuesday latest.db; holdfast snapshot save monday.db")

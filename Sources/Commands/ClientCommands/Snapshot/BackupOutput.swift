@@ -77,6 +77,8 @@ enum BackupOutput {
             contents = "another cluster, or of this one before it was rebuilt"
         } else if case let revision = new?.revision ?? .zero, revision < old.revision {
             contents = "revision \(old.revision.number), and the cluster is only at \(revision.number)"
+        } else if new?.lacksWrites(of: old) == true {
+            contents = "writes that the cluster has lost in a restore, a takeover or a set-back"
         } else {
             return
         }

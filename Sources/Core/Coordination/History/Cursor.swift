@@ -104,6 +104,16 @@ extension ClusterHistory {
     }
 }
 
+extension ClusterHistory {
+    /// Whether this history, at `revision`, has all writes that the cursor covers.
+    public func hasWrites(through cursor: Cursor, at revision: Revision) -> Bool {
+        guard cursor.belongs(to: id) else {
+            return ancestors[cursor].map { cursor.revision <= $0.revision && $0.agrees(with: cursor) } ?? false
+        }
+        return cursor.revision <= revision && timelines.has(cursor.revision, in: cursor.timeline)
+    }
+}
+
 extension Cursor {
     /// Whether the cursor belongs to the history with this ID. False for ID 0.
     public func belongs(to id: UInt64) -> Bool { id != 0 && isOf(history: id) }

@@ -34,6 +34,12 @@ public struct BackupPosition: Hashable, Sendable {
         return history?.origin == other.origin || (history?.id == other.id && other.id != 0)
     }
 
+    /// Whether a restore, a takeover or a set-back has lost writes that an earlier backup of the same data has.
+    public func lacksWrites(of earlier: BackupPosition) -> Bool {
+        guard let cursor = earlier.history?.cursor(at: earlier.revision) else { return false }
+        return history?.hasWrites(through: cursor, at: revision) != true
+    }
+
     /// - Parameter own: gets the beginning of Holdfast's own bucket.
     private static func revision(ofDatabase file: FileContents, _ own: inout BackupReader) throws(BackupFileError)
         -> Revision

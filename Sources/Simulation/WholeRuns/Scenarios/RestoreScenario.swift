@@ -60,11 +60,11 @@ struct RestoreScenario {
         let file = try await commands.saveBackup(of: other.configuration(), other.history)
         let saved = try StoredBackup(file).contents.digest
         try await happen()
-        // A rebuilt cluster soon has a higher revision.
-        for _ in 0..<(event == .rebuild ? 3 : 0) { try await other.connected { try await $0.put("other", "") } }
+        // A cluster that has lost writes soon has a higher revision.
+        for _ in 0..<commands.pick([0, 3]) { try await other.connected { try await $0.put("other", "") } }
         let line = try [file] + other.configuration().flags()
         try await commands.expect(1, "snapshot save", line + ["--rescue"])
-        let isLost = event == .setBack || event == .rebuild
+        let isLost = event.losesWrites
         let result = try await commands.expect(isLost ? 1 : 0, "snapshot save", line)
         let found = try StoredBackup(file).contents
         commands.require(
