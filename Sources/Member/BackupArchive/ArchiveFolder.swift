@@ -98,13 +98,14 @@ public struct ArchiveFolder: Hashable, Sendable {
         return words.count == 2 && words[1].count > 8 && UInt64(words[1], radix: 16) != nil
     }
 
-    /// The directories that may contain files of the same cluster, the widest first. The parent is included only for
-    /// the current directory, and for a folder with a name that members create.
+    /// The directories that may contain files of the same cluster as a file or a folder, the widest first. The parent is
+    /// included only for a folder with a name that members create.
     static func directories(around path: String) -> [String] {
+        let path = Directory.resolving(path) ?? path
         var parts = path.split(separator: "/").map(String.init)
-        if parts.last.flatMap({ ArchiveName($0, kind: "backup") }) != nil { parts.removeLast() }
+        if (try? Directory.open(path)) == nil { parts = parts.dropLast() }
         let folder = (path.hasPrefix("/") ? "/" : "./") + parts.joined(separator: "/")
-        return isOfMember(folder) || parts.allSatisfy { $0 == "." } ? ["\(folder)/..", folder] : [folder]
+        return isOfMember(folder) ? ["\(folder)/..", folder] : [folder]
     }
 
     /// Oldest first.

@@ -150,13 +150,15 @@ public struct RecoveryPoint: Sendable {
 
     /// The latest state of this history that the files give, and that of its newest successor. Nil if one of them cannot be read, or the log has a gap.
     ///
-    /// - Parameter path: a backup directory, the folder of a member in it, or a file in that.
+    /// - Parameter path: a backup directory, the folder of a member in it, a file in either, or a link to one of these.
     public static func latestStates(
         after state: CoordinationState, of clusterID: UInt64?, around path: String, identities: [AgeIdentity]
     ) -> [CoordinationState]? {
         var ranges: [RestorableRange] = []
         for directory in ArchiveFolder.directories(around: path) where ranges.isEmpty {
-            ranges = (try? RestorableRange.all(at: directory, identities: identities)) ?? []
+            do throws(ArchiveError) { ranges = try RestorableRange.all(at: directory, identities: identities) } catch {
+                if error.lacksKey { return nil }
+            }
         }
         // The member with the newest backup may have stopped before the others.
         var (latest, read, lastIndex) = (state, Set<ArchiveFolder>(), UInt64(0))

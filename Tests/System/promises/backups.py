@@ -130,3 +130,15 @@ def test_backup_with_lost_writes_is_not_replaced(lab: Lab) -> None:
     sh = Shell(lab.cluster(1).restore("monday.db").start()[0])
     sh.fails("holdfast snapshot save latest.db", "has lost in a restore")
     sh("grep -q tuesday latest.db; holdfast snapshot save monday.db")
+
+
+def test_later_files_count_beside_any_backup(lab: Lab) -> None:
+    sh = start_with_backups(lab)
+    sh.log_in_as_root()
+    sh("holdfast user add ann:pw; holdfast snapshot save backups/saved.db; holdfast user delete ann")
+    sh.member.put("key", "late")
+    sh.member.stop()
+    sh("ln -s backups/*/*.backup scheduled; ln -s backups/saved.db saved")
+    for file in ["scheduled", "saved", "backups/saved.db"]:
+        sh.fails(f"holdfast snapshot restore {file} --single-member --data-dir x --keep-revisions", "tokens twice")
+    expect("the user stays deleted", "deleted users" in lab.member().restore("saved"))

@@ -17,7 +17,10 @@ extension Directory {
     }
 
     /// The absolute path; nil if the path by which the directory was opened no longer leads to it.
-    public var absolutePath: String? {
+    public var absolutePath: String? { Self.resolving(path) }
+
+    /// The absolute path of a file or a directory, without links; nil if it does not exist.
+    public static func resolving(_ path: String) -> String? {
         guard let resolved = realpath(path, nil) else { return nil }
         defer { free(resolved) }
         return String(cString: resolved)
