@@ -142,3 +142,17 @@ def test_later_files_count_beside_any_backup(lab: Lab) -> None:
     for file in ["scheduled", "saved", "backups/saved.db"]:
         sh.fails(f"holdfast snapshot restore {file} --single-member --data-dir x --keep-revisions", "tokens twice")
     expect("the user stays deleted", "deleted users" in lab.member().restore("saved"))
+
+
+def test_folder_of_a_member_that_stopped_early(lab: Lab) -> None:
+    cluster = lab.cluster(flags=["--backup-directory", "backups", "--backup-interval", "8760h"]).start()
+    sh = Shell(cluster[0])
+    sh.wait_for_history()
+    sh.until("[ $(ls backups/*/*.backup | cut -d/ -f2 | uniq | wc -l) = 3 ]")
+    early = cluster[2].put("key", "early")
+    cluster[2].stop()
+    sh("holdfast put key late")
+    cluster[0].stop()
+    cluster.kill()
+    sh.fails(line := "holdfast snapshot restore backups/m2-* --single-member --data-dir x", "the folders beside it")
+    sh(f"{line} --to-revision {early}; holdfast snapshot restore backups/m0-* --single-member --data-dir y")

@@ -2,6 +2,7 @@
     internal import Mutations
 #endif
 
+internal import Age
 internal import Arguments
 internal import BackupArchive
 internal import ClientCommands
@@ -197,6 +198,7 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
                 "\(file) has \(RestoreReport.registries) as of revision \(revision.number), and etcd has written or raised its revision since, so they may contradict the keys. Add --keep-registries or --drop-registries; nothing was changed"
             )
         }
+        if target == .latest { try checkHasLastWrite(stored, among: latest ?? [], identities) }
         if keepsRevisions { try checkIsLatest(stored, among: latest) }
         let backup = stored.contents.state
         // A single backup is what people fall back on when the other files are damaged.
@@ -220,6 +222,20 @@ struct SnapshotRestoreCommand: LocalCommand, Equatable {
             \(String(StoredBackup.clusterID(of: settings.initialCluster, restoredTo: state), radix: 16)) into \(settings.dataDirectory): \(report.summary)
 
             """ + (report.notes + warnings).map { "note: \($0)\n" }.joined()
+    }
+
+    /// Rejects the latest moment of a folder if the folders beside it have later writes.
+    private func checkHasLastWrite(_ stored: StoredBackup, among latest: [CoordinationState], _ keys: [AgeIdentity])
+        throws(SnapshotError)
+    {
+        let revision = stored.contents.state.revision.number
+        guard let last = latest.map(\.revision.number).max(), last > revision else { return }
+        // The files of a member that runs may have grown since they were read.
+        let own = (try? RestorableRange.all(at: file, identities: keys)) ?? []
+        guard own.allSatisfy({ $0.lastRevision ?? 0 < last }) else { return }
+        throw SnapshotError(
+            "\(file) ends at revision \(revision), and the folders beside it have writes up to revision \(last). Name the directory of all folders, or add --to-revision \(revision) to lose those writes; nothing was changed"
+        )
     }
 
     /// Rejects `--keep-revisions` if the files show that the old cluster went on, or may have.
