@@ -138,3 +138,15 @@ def test_other_copies(lab: Lab) -> None:
     wait_until("check no longer names the mirror", is_mirror_rewritten)
     expect("the mirror has no marker", markers_in(second.directory), [])
     sh.fails(f"holdfast check --mirror {member.endpoint} >&2", "is not a mirror")
+
+
+def test_copies_after_a_forced_new_cluster(lab: Lab) -> None:
+    member = lab.member("--backup-directory", "backups", "--backup-interval", "8760h").start()
+    sh = Shell(member)
+    member.process.wait_for_output("backup verified")
+    member.put("key", "marker-of-value")
+    erase_value(sh)
+    member.stop()
+    member.start("--force-new-cluster")
+    wait_until("check names the former files", lambda: re.search(r"before-force\S+ may have erased data", notes(sh)))
+    expect("the new files need no rewrite", "has not rewritten" in notes(sh), False)

@@ -3,6 +3,7 @@ public import MVCC
 
 /// A log entry that has completed an erasure. A snapshot from its index on has none of the erased data, but older files of a member may.
 public struct Erasure: Hashable, Sendable {
+    /// 0 if the entry was in the log of an earlier cluster.
     public var index: UInt64
     /// The revision of the store after the entry.
     public var revision: Revision

@@ -334,7 +334,9 @@ public struct CoordinationState: Sendable {
     mutating func startOver(hash: UInt64, backupRevision: Revision) {
         invariant(unfinished == nil, "a whole state begins anew")
         (appliedIndex, appliedTerm, runningHash, beforeBatch) = (1, 0, hash, nil)
-        (members, alarms, lastErasure) = (MemberTable(), AlarmTable(), nil)
+        (members, alarms) = (MemberTable(), AlarmTable())
+        // No file of the new log has erased data, but a member's former files may.
+        lastErasure?.index = 0
         migration = migration?.inAnotherLog
         let ancestors = !isMigrating && allows(.predecessors) ? .after(history, at: backupRevision) : Ancestors()
         history = ClusterHistory(
