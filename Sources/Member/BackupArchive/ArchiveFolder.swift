@@ -80,6 +80,19 @@ public struct ArchiveFolder: Hashable, Sendable {
         Array(sequence(first: self, next: \.successor).prefix(Self.successorsMax)).last { $0.has(".") } ?? self
     }
 
+    /// The paths of the folders that this member has used before, as with an earlier data directory. A folder with later
+    /// backups than this one's first belongs to another member of the same name.
+    public func formerPaths() -> [String] {
+        guard let slash = path.lastIndex(of: "/"), let dash = path.lastIndex(of: "-"), slash < dash else { return [] }
+        let (directory, stem) = (String(path[...slash]), path[path.index(after: slash)...dash])
+        let start = (try? backups())?.first?.unixSeconds ?? .max
+        let names = ((try? Directory.open(directory).items()) ?? []).map(\.name).filter { $0.hasPrefix(stem) }
+        return names.sorted().map { directory + $0 }.filter { other in
+            guard other != path, let backups = try? Self(path: other).backups() else { return false }
+            return backups.last.map { $0.unixSeconds <= start } ?? !Self(path: other).logBeginnings().isEmpty
+        }
+    }
+
     /// The folder at this path and its subfolders, if they have backups.
     public static func all(at path: String, identities: [AgeIdentity] = []) throws(ArchiveError) -> [ArchiveFolder] {
         let own = try Self(path: path).backups().isEmpty ? [] : [Self(path: path, identities: identities)]

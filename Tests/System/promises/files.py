@@ -147,6 +147,8 @@ def test_copies_after_a_forced_new_cluster(lab: Lab) -> None:
     member.put("key", "marker-of-value")
     erase_value(sh)
     member.stop()
+    [folder] = Path("backups").iterdir()
     member.start("--force-new-cluster")
+    wait_until("check names the former backups", lambda: f"{folder.name} may have erased data" in notes(sh))
     wait_until("check names the former files", lambda: re.search(r"before-force\S+ may have erased data", notes(sh)))
     expect("the new files need no rewrite", "has not rewritten" in notes(sh), False)

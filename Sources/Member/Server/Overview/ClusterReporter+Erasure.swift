@@ -18,14 +18,15 @@ extension ClusterReporter {
         (report.rewrittenErasure, report.rewrittenRevision) = (covered.erasure, covered.keys)
         if let problem = member.rewriter.problem { report.problems.append(Finding(.warning, problem)) }
         guard let erasure = host.node.state.lastErasure else { return }
-        report.notes += formerFolders.map {
-            "\(member.process.folder)/\($0) may have erased data. Delete it when you no longer need it."
+        let former = formerFolders.map { "\(member.process.folder)/\($0)" }
+        report.notes += (former + (member.backups?.oldFiles.formerFolders ?? [])).map {
+            "\($0) may have erased data. Delete it when you no longer need it."
         }
         if let (path, expiry) = member.backups?.lastBackup(before: erasure.index) {
             report.notes.append(
                 "its backups up to \(path) and their log have erased data. It deletes the last of them after \(Self.text(of: expiry))."
             )
-        } else if let path = member.backups?.lastLog(before: erasure.index) {
+        } else if let path = member.backups?.oldFiles.lastLog(before: erasure.index) {
             report.notes.append(
                 "the log beside its backups has erased data, in the files up to \(path). It deletes them after its next backup."
             )

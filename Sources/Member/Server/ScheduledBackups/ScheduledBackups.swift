@@ -51,8 +51,8 @@ final class ScheduledBackups {
     private(set) var metrics = BackupMetrics()
     /// The backups in the folder when it was last listed, oldest first.
     private var stored: [ArchiveFolder.Backup] = []
-    /// The log files in the folder when it was last listed, from the first erasure on.
-    private var storedLogs: [(name: String, index: UInt64)] = []
+    /// As of the last listing, from the first erasure on.
+    private(set) var oldFiles = OldBackupFiles()
     private var isListing = false
 
     /// The entries that are collected, up to `chunk.lastIndex`; nil during a gap.
@@ -349,18 +349,13 @@ final class ScheduledBackups {
         }
     }
 
-    /// The newest log file with entries from before this one. An operator who deletes backups may leave it.
-    func lastLog(before index: UInt64) -> String? {
-        storedLogs.last { $0.index < index }.map { "\(folder.path)/\($0.name)" }
-    }
-
     private func listAfterErasure() {
         guard member.host.node.state.lastErasure != nil, !isListing, Self.unixSeconds.isMultiple(of: 5) else { return }
         isListing = true
         submit(to: backupThread) { [folder] in
-            (try? folder.backups(), folder.logBeginnings())
-        } then: { [unowned self] (backups: [ArchiveFolder.Backup]?, logs: [(name: String, index: UInt64)]) in
-            (isListing, stored, storedLogs) = (false, backups ?? stored, logs)
+            (try? folder.backups(), OldBackupFiles(of: folder))
+        } then: { [unowned self] (backups: [ArchiveFolder.Backup]?, files: OldBackupFiles) in
+            (isListing, stored, oldFiles) = (false, backups ?? stored, files)
         }
     }
 
