@@ -41,7 +41,8 @@ public struct RecoveryPoint: Sendable {
     public static func rebuild(_ target: Target, from path: String, identities: [AgeIdentity] = []) throws(ArchiveError)
         -> RecoveryPoint
     {
-        let all = try RestorableRange.all(at: path, identities: identities)
+        var all = try RestorableRange.all(at: path, identities: identities)
+        if target == .latest { all = withoutPredecessors(all) }
         let covering = all.filter { $0.begins(before: target) && $0.reaches(target, among: all) }
         let candidates = candidates(for: target, covering: covering, among: all)
         guard Set(candidates.compactMap(\.clusterID)).count <= 1 else {
@@ -69,6 +70,25 @@ public struct RecoveryPoint: Sendable {
             ?? ArchiveError(
                 "\(path): no backup with its log covers this moment. `holdfast snapshot list` shows what can be restored"
             )
+    }
+
+    /// The backups of the cluster that ran last, if it has all writes of the others. Otherwise all backups.
+    private static func withoutPredecessors(_ all: [RestorableRange]) -> [RestorableRange] {
+        guard Set(all.compactMap(\.clusterID)).count > 1,
+            let id = all.max(by: { $0.lastUnixMilliseconds < $1.lastUnixMilliseconds })?.clusterID
+        else { return all }
+        let folders = Set(all.filter { $0.clusterID == id }.map(\.folder))
+        let own = all.filter { folders.contains($0.folder) }
+        guard let last = own.reversed().lazy.compactMap(endState).first,
+            let others = ends(of: all.filter { !folders.contains($0.folder) })
+        else { return all }
+        let hasAllWrites = others.allSatisfy { end, folder in
+            guard end.appliedIndex >= folder.lastNamedIndex, !folder.hidesEntries(),
+                let cursor = end.history.cursor(at: end.revision)
+            else { return false }
+            return last.history.hasWrites(through: cursor, at: last.revision)
+        }
+        return hasAllWrites ? own : all
     }
 
     /// An earlier state is no substitute if the last entries cannot be read.

@@ -156,3 +156,20 @@ def test_folder_of_a_member_that_stopped_early(lab: Lab) -> None:
     cluster.kill()
     sh.fails(line := "holdfast snapshot restore backups/m2-* --single-member --data-dir x", "the folders beside it")
     sh(f"{line} --to-revision {early}; holdfast snapshot restore backups/m0-* --single-member --data-dir y")
+
+
+def test_latest_moment_after_a_recovery(lab: Lab) -> None:
+    sh = start_with_backups(lab)
+    member, moment = sh.member, sh.member.put("key", "early")
+    member.put("key", "old")
+    member.stop()
+    member.start("--force-new-cluster")
+    put_and_wait(sh, "new")
+    member.stop()
+    expect("it is that of the successor", lab.cluster(1).restore("backups").start()[0].get("key"), "new")
+    shutil.rmtree(member.directory)
+    member.restore("backups", "--to-revision", moment)
+    member.start()
+    put_and_wait(sh, "after a loss")
+    member.stop()
+    sh.fails("holdfast snapshot restore backups --single-member --data-dir x", "several clusters")
