@@ -39,6 +39,24 @@ def test_beside_etcdctl(lab: Lab) -> None:
     expect("no key stays", sh("holdfast get a/ --prefix"), "")
 
 
+def test_put_keeps_a_key_in_its_queue(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    sh.member.call("lease/grant", ID=7, TTL=600)
+    sh.member.put("e/7", "older than the winner")
+    winner = sh.start("winner", "holdfast elect e first --ttl 600 -- sh -c 'echo leads; exec sleep 600'")
+    winner.wait_for_output("leads")
+    key = next(key for key in sh("holdfast get e/ --prefix --keys-only").split() if key != "e/7")
+    for words in [f"{key} new", f"{key} new --lease 7", f"{key} new --ttl 600", "e/7 new --lease 7"]:
+        sh.fails(f"holdfast put {words}", "cannot attach or detach")
+    put = {"request_put": {"key": encode(key)}}
+    expect("nor can a transaction", "EXISTS" in rejection(lambda: sh.member.call("kv/txn", success=[put])))
+    sh.member.call("kv/txn", failure=[put])
+    sh(f"holdfast put {key} second --ignore-lease")
+    leader = sh.member.call("election/leader", name=encode("e"))["kv"]
+    expect("the winner has a new value", (leader["key"], leader["value"]), (encode(key), encode("second")))
+
+
 def test_deadlock(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     inner = "sh -c 'touch $0; until [ -e $1 ]; do sleep 0.1; done; exec holdfast lock $1 --ttl 600 -- true'"

@@ -29,6 +29,20 @@ public struct EtcdLockQueue: Hashable, Sendable {
         lease != .none && slash(in: key, before: lease) != nil
     }
 
+    /// The lease with which the key would be in a queue; nil if it does not end with a lease ID.
+    static func lease(namedBy key: [UInt8]) -> LeaseID? {
+        var (number, shift, end) = (UInt64(0), UInt64(0), key.count)
+        while end > 0, shift < 64 {
+            let (digit, letter) = (key[end - 1] &- UInt8(ascii: "0"), key[end - 1] &- UInt8(ascii: "a"))
+            guard digit < 10 || letter < 6 else { break }
+            number |= UInt64(digit < 10 ? digit : letter + 10) << shift
+            (shift, end) = (shift + 4, end - 1)
+        }
+        let isNegative = end > 0 && key[end - 1] == UInt8(ascii: "-")
+        let lease = LeaseID(Int64(bitPattern: isNegative ? 0 &- number : number))
+        return isEntry(key, of: lease) ? lease : nil
+    }
+
     /// It compares digit by digit, because it runs for each write with a lease.
     private static func slash(in key: [UInt8], before lease: LeaseID) -> Int? {
         var (rest, end) = (lease.rawValue.magnitude, key.count)

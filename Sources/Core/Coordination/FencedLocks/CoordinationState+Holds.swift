@@ -11,6 +11,7 @@ extension CoordinationState {
     /// Prepares the holds that a client is about to take by creating keys. Returns an error if it may not.
     @inline(never)
     mutating func admitHolds(of command: Command, at place: Place) -> RegistryError? {
+        if let rejection = admitRewrites(of: command) { return rejection }
         var (names, rejection) = ([[UInt8]](), RegistryError?.none)
         func admit(_ put: PutOperation, isInTransaction: Bool) {
             guard put.lease != .none, let lease = leases[put.lease] else { return }
@@ -95,12 +96,13 @@ extension CoordinationState {
 }
 
 extension Command {
-    /// False for most writes that attach no key to a lease, at the cost of a few instructions.
+    /// False for most writes that neither attach a key to a lease nor change a key in a queue, at the cost of a few
+    /// instructions.
     @inline(__always)
-    var mayAttachKeys: Bool {
+    func mayConcernHolds(hasQueueKeys: Bool) -> Bool {
         switch self {
-        case .put(let put): put.lease != .none
-        case .transaction, .registry(_, .some): true
+        case .put(let put): put.lease != .none || hasQueueKeys
+        case .transaction, .registry(_, .some), .registry(.key, _): true
         default: false
         }
     }

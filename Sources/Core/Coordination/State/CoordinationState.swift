@@ -187,7 +187,7 @@ public struct CoordinationState: Sendable {
         if !alarms.raised.isEmpty || !quotas.isEmpty, let rejection = rejectionByLimits(of: envelope.command) {
             return forget(finish(rejection, at: place, about: payload))
         }
-        if leases.count > 0, envelope.command.mayAttachKeys, allows(.oneLock),
+        if leases.count > 0, envelope.command.mayConcernHolds(hasQueueKeys: lockTable.keyCount > 0), allows(.oneLock),
             let rejection = admitHolds(of: envelope.command, at: place)
         {
             return forget(finish(.rejected(rejection), at: place, about: payload))

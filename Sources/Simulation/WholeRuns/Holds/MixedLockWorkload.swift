@@ -32,6 +32,7 @@ final class MixedLockWorkload: ModelWorkload {
         let delay = worker.pick([Duration.zero, .milliseconds(700)])
         try await worker.client.withSession(timeToLive: .seconds(2), lockDelay: delay) { [self] session in
             func work(_ name: String) async throws {
+                if worker.happens(oneIn: 3) { await rewriteKey(of: name, session.lease, worker) }
                 try await occupy(name, session, worker)
                 if worker.happens(oneIn: 3) { session.keepLockDelay() }
             }
@@ -71,6 +72,16 @@ final class MixedLockWorkload: ModelWorkload {
             try await worker.pause(upTo: .milliseconds(300))
         }
         return try await client.get(key).content?.created == created
+    }
+
+    /// The holder writes to its own key, if it has one. The cluster rejects the put that would detach the lease.
+    private func rewriteKey(of name: String, _ lease: Holdfast.LeaseID, _ worker: Worker) async {
+        var put = PutRequest(key: Array("\(name)/\(lease)".utf8), value: Array(worker.name.utf8))
+        put.ignoreLease = worker.happens(oneIn: 2)
+        var request = TxnRequest()
+        request.compares = [Compare(result: .greater, target: .version, key: put.key, operand: .version(0))]
+        request.success = [RequestOp(request: .put(put))]
+        let _: TxnResponse? = try? await worker.client.change(.kvTxn, request)
     }
 
     /// No other holder begins while this one is sure of its lease.

@@ -102,6 +102,9 @@ FINISH = [
              claim = {"action": "CLAIM", "namespace": "users", "owner": "ann", "lease": leases[part % len(leases)]}
              post("/holdfast/v1/unique/change", changes=[claim | {"value": f"{part}-{n}"} for n in range(32)])"""),
          "2,?048", "holdfast unique configure users --index-owners"),
+    Step("changes the lease of a key", """
+         post /v3/lease/grant '{"ID": 7, "TTL": 600}'; holdfast put web/7 old --lease 7
+         holdfast put web/7 new {+--ignore-lease+}""", "EXISTS"),
     Step("one name for different locks", "hold job; exits_with 0 timeout 10 etcdctl lock [-job-]{+other+} true",
          "exit code (124|1) "),
 ]

@@ -32,6 +32,14 @@ extension LockModel {
         }
     }
 
+    /// Only its creation puts a key into a queue, and only its deletion takes it out.
+    func checkLeases(of changes: [Change]) -> Finding? {
+        let moved = changes.first { change in
+            change.kind == .put && change.previous.map { Self.name(of: $0) != Self.name(of: change.current) } == true
+        }
+        return isOneLock ? moved.map { (.l11, "moves \($0.current.key.text) into a queue, or out of it") } : nil
+    }
+
     /// Follows the changes of a command.
     mutating func follow(_ changes: [Change], ofRecipe isOfRecipe: Bool) {
         for change in changes {

@@ -39,7 +39,10 @@ struct RegistryModel {
         before: (KeyRange) -> [KeyValue] = { _ in [] }
     ) {
         let parts = CommandParts(command)
-        if finding == nil, let found = check(parts, outcome, view, before) ?? checkRecovery(outcome) {
+        if finding == nil,
+            let found = check(parts, outcome, view, before) ?? checkRecovery(outcome)
+                ?? locks.checkLeases(of: outcome.changes)
+        {
             finding = (found.invariant, "entry \(index) \(found.text)")
         }
         if case .raiseFeatureLevel(let level) = parts.command, level >= Feature.oneLock.level { locks.isOneLock = true }
