@@ -349,6 +349,7 @@ extension CommittedHistory {
     func mayBeBehindOthers(_ name: [UInt8], at revision: Int64) -> Bool {
         let candidates = keys.list(.prefix(SystemKeyspace.prefix + "candidate/".utf8 + name), at: revision)
         return keys.list(EtcdLockQueue(name).range, at: revision).contains { $0.value.isEmpty }
+            || !keys.list(.prefix(SystemKeyspace.prefix + "lock-key/".utf8 + name), at: revision).isEmpty
             || candidates.contains { keys[EtcdLockQueue(name).key(of: $0.lease), at: revision]?.created != $0.created }
     }
 }

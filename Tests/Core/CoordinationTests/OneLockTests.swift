@@ -95,6 +95,28 @@ import Testing
         #expect(try cluster.holds(leader, election) && cluster.holds(holder, a) && cluster.keys(below: "a").count == 3)
     }
 
+    @Test(arguments: [false, true])
+    func `a key stays in the lock after a put, and its mark ends with it`(isRestored: Bool) throws {
+        var cluster = try Cluster()
+        try cluster.enter("a", by: 1)
+        let (key, marks) = (EtcdLockQueue([97]).key(of: LeaseID(1)), KeyRange.prefix(LockKeyMark.prefix))
+        for value: UInt8 in 1...2 {
+            try cluster.log.add(.put(PutOperation(key: key, value: [value], lease: LeaseID(1))))
+        }
+        let next = try cluster.take(a, by: 2)
+        #expect(!cluster.holds(next, a))
+        cluster.log.state.buildIndexes()
+        #expect(!cluster.holds(next, a) && cluster.state.view.count(marks) == 1)
+        if isRestored {
+            cluster.log.state = try cluster.state.restored(from: SHA256.of([UInt8]()), raisedBy: 0)
+            try cluster.log.add(.stamp)
+        } else {
+            try cluster.log.add(.revokeLease(LeaseID(1)))
+            #expect(cluster.holds(next, a))
+        }
+        #expect(cluster.state.view.count(marks) == 0)
+    }
+
     @Test func `the deletion of a stand-in breaks the holder`() throws {
         var cluster = try Cluster()
         let holder = try cluster.take(a, by: 1)

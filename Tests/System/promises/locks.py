@@ -57,6 +57,22 @@ def test_put_keeps_a_key_in_its_queue(lab: Lab) -> None:
     expect("the winner has a new value", (leader["key"], leader["value"]), (encode(key), encode("second")))
 
 
+def test_holder_writes_to_its_key(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    sh.member.call("lease/grant", ID=7, TTL=600)
+    sh.member.call("lock/lock", name=encode("a"), lease=7)
+    sh("holdfast put a/7 owner=web-1 --ignore-lease; holdfast put a/7 owner=web-2 --lease 7")
+    sh.fails(f"{LOCK} a --wait 0s -- true", "held by another", 75)
+    sh("holdfast defrag")
+    sh.member.kill()
+    sh.member.start()
+    sh.fails(f"{LOCK} a --wait 0s -- true", "held by another", 75)
+    sh.member.call("lock/unlock", key=encode("a/7"))
+    sh.member.put("a/7", "a candidate", lease=7)
+    expect("a new key with a value is not of the lock", sh(f"{LOCK} a --wait 0s -- echo ran"), "ran")
+
+
 def test_deadlock(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     inner = "sh -c 'touch $0; until [ -e $1 ]; do sleep 0.1; done; exec holdfast lock $1 --ttl 600 -- true'"

@@ -15,8 +15,9 @@ extension CoordinationState {
         "a key NAME/LEASE is an entry of a lock or an election while it has that lease, so a put cannot attach or detach it; keep the lease with --ignore-lease, or delete the key first"
     )
 
-    /// Returns an error if the command would move a key into a queue, or out of one.
-    mutating func admitRewrites(of command: Command) -> RegistryError? {
+    /// Returns an error if the command would move a key into a queue, or out of one. Otherwise it records what the
+    /// keys would no longer show after the command.
+    mutating func admitRewrites(of command: Command, at place: Place) -> RegistryError? {
         let found: [Rewrite] =
             switch command {
             case .put(let put): rewrites(of: put.key, lease: put.ignoresLease ? nil : put.lease)
@@ -25,7 +26,10 @@ extension CoordinationState {
                 if case .put(_, let lease, _) = write.action { rewrites(of: write.key, lease: lease) } else { [] }
             default: []
             }
-        return found.contains(where: \.changesQueue) ? Self.keepsItsLease : nil
+        guard !found.isEmpty else { return nil }
+        guard !found.contains(where: \.changesQueue) else { return Self.keepsItsLease }
+        markLockKeys(among: found.map(\.key), at: place)
+        return nil
     }
 
     /// It changes nothing, and is `mutating` only to avoid a copy of the state.

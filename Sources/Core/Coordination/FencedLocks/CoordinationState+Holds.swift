@@ -11,7 +11,7 @@ extension CoordinationState {
     /// Prepares the holds that a client is about to take by creating keys. Returns an error if it may not.
     @inline(never)
     mutating func admitHolds(of command: Command, at place: Place) -> RegistryError? {
-        if let rejection = admitRewrites(of: command) { return rejection }
+        if let rejection = admitRewrites(of: command, at: place) { return rejection }
         var (names, rejection) = ([[UInt8]](), RegistryError?.none)
         func admit(_ put: PutOperation, isInTransaction: Bool) {
             guard put.lease != .none, let lease = leases[put.lease] else { return }

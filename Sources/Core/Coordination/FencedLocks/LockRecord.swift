@@ -8,7 +8,8 @@ struct LockRecord: Sendable {
     var keys = TicketLine()
     /// The keys that were not created by a ``LockTake``. Their clients may see only keys, and not the lock's entries.
     var foreignKeys = TicketLine()
-    /// The foreign keys that are also in the queue of the lock: they have no value, and were never changed.
+    /// The foreign keys that are also in the queue of the lock: they were created without a value. See
+    /// ``LockKeyMark``.
     var lockKeys = TicketLine()
     /// The lock keys that came with a move from etcd. They are ahead of all entries.
     var inheritedKeys = TicketLine()

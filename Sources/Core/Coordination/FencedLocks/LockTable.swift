@@ -17,7 +17,12 @@ public struct LockTable: Sendable {
     private(set) var standInCount = 0
     private(set) var keyCount = 0
 
-    /// The names whose stand-ins may have ended. The same entry deletes these.
+    /// The keys that have a ``LockKeyMark``.
+    private var marked: Set<[UInt8]> = []
+    /// The marks whose keys are gone.
+    private var endedMarks: [[UInt8]] = []
+
+    /// The names whose stand-ins or marks may have ended. The same entry deletes these.
     private(set) var unsettled: Set<[UInt8]> = []
 
     /// Recent changes, which wake the calls that wait for a lock.
@@ -30,7 +35,7 @@ public struct LockTable: Sendable {
 
     init() {}
 
-    /// Reads all keys with a lease, and the records of stand-ins.
+    /// Reads all keys with a lease, the marks of lock keys, and the records of stand-ins.
     init(in store: StoreView, _ leased: LeasedKeys, movedAt moved: Revision?) {
         self.moved = moved ?? .zero
         var found: [KeyValue] = []
@@ -42,11 +47,15 @@ public struct LockTable: Sendable {
         }
         found.sort { ($0.created, $0.lease) < ($1.created, $1.lease) }
         let standIns = (try? store.range(RangeQuery(.prefix(StandIn.records))))?.keyValues ?? []
-        for keyValue in found + standIns + [store.get(Recovery.key)].compactMap(\.self) { set(keyValue, true, store) }
+        let marks = (try? store.range(RangeQuery(.prefix(LockKeyMark.prefix))))?.keyValues ?? []
+        let recovery = [store.get(Recovery.key)].compactMap(\.self)
+        for keyValue in [marks, found, standIns, recovery].joined() { set(keyValue, true, store) }
+        // A restore or a takeover has deleted these keys with their leases.
+        for key in marked.subtracting(found.lazy.map(\.key)) { endMark(of: key) }
         changes = LockChanges()
     }
 
-    var memoryBytes: Int { 320 * records.count + 96 * keyCount }
+    var memoryBytes: Int { 320 * records.count + 96 * (keyCount + marked.count) }
 
     var hasInheritedKeys: Bool { records.values.contains { !$0.inheritedKeys.isEmpty } }
 
@@ -82,6 +91,25 @@ public struct LockTable: Sendable {
         return unsettled.sorted(by: KeyRange.precedes)
     }
 
+    mutating func takeEndedMarks() -> [[UInt8]] {
+        defer { endedMarks = [] }
+        return endedMarks
+    }
+
+    /// Whether the key is an entry of a lock, and a put would hide that.
+    func needsMark(_ keyValue: KeyValue) -> Bool {
+        guard !marked.contains(keyValue.key), let queue = EtcdLockQueue(key: keyValue.key, of: keyValue.lease),
+            let lockKeys = records[queue.name]?.lockKeys
+        else { return false }
+        let token = keyValue.created.number
+        return lockKeys.tickets(from: token).prefix { $0.token == token }.contains { $0.lease == keyValue.lease }
+    }
+
+    private mutating func endMark(of key: [UInt8]) {
+        endedMarks.append(LockKeyMark.prefix + key)
+        unsettled.insert(Array(key[..<(key.lastIndex(of: UInt8(ascii: "/")) ?? 0)]))
+    }
+
     private mutating func set(_ keyValue: KeyValue, _ isPresent: Bool, _ store: StoreView) {
         let key = keyValue.key
         guard SystemKeyspace.contains(key) else { return setKey(keyValue, isPresent, store) }
@@ -101,6 +129,8 @@ public struct LockTable: Sendable {
         } else if let standIn = StandIn(recordKey: key) {
             standInCount += isPresent ? 1 : -1
             change(standIn.name, 0) { $0.standIns.set(Ticket(token: standIn.token, lease: .none), isPresent) }
+        } else if let key = LockKeyMark.key(markedBy: key) {
+            if isPresent { marked.insert(key) } else { marked.remove(key) }
         } else if key == Recovery.key {
             recoveryEnd = isPresent ? Recovery.end(in: keyValue.value) : nil
             unsettled.formUnion(records.lazy.filter { !$0.value.standIns.isEmpty }.map(\.key))
@@ -113,13 +143,16 @@ public struct LockTable: Sendable {
         let ticket = Ticket(token: keyValue.created.number, lease: keyValue.lease)
         let isForeign = isPresent && store.get(LockName.election(queue).entryKey(ticket.token))?.lease != ticket.lease
         let isInherited = isForeign && keyValue.value.isEmpty && keyValue.modified <= moved
+        let isMarked = marked.contains(keyValue.key)
+        let isOfLock = isForeign && (isMarked || (keyValue.value.isEmpty && keyValue.version == 1))
+        if isMarked, !isPresent { endMark(of: keyValue.key) }
         var added = 0
         change(queue.name, ticket.token) { record in
             added = -record.keys.count
             record.keys.set(ticket, isPresent)
             added += record.keys.count
             record.foreignKeys.set(ticket, isForeign)
-            record.lockKeys.set(ticket, isInherited || (isForeign && keyValue.value.isEmpty && keyValue.version == 1))
+            record.lockKeys.set(ticket, isInherited || isOfLock)
             record.inheritedKeys.set(ticket, isInherited)
         }
         keyCount += added

@@ -116,17 +116,17 @@ extension CoordinationState {
         place.isLast = false
         beginPartOfEntry()
         let standIns = names.map { StandIn($0, token: revision.next.number) }
-        changeStandIns(
+        changeBesideCommand(
             standIns.flatMap { [$0.key, $0.recordKey] }.map { .put(PutOperation(key: $0, value: [])) }, at: place)
     }
 
-    /// Deletes the stand-ins that a command has ended, at a revision after its own.
+    /// Deletes the stand-ins and the marks of lock keys that a command has ended, at a revision after its own.
     @inline(never)
     mutating func settleStandIns(at place: Place) {
         let ended = lockTable.takeUnsettled().flatMap { locks.endedStandIns(of: $0) }
-        guard !ended.isEmpty else { return }
-        let keys = ended.flatMap { [$0.key, $0.recordKey] }.sorted(by: KeyRange.precedes)
-        changeStandIns(keys.map { .deleteRange(DeleteRangeOperation(KeyRange(key: $0))) }, at: place)
+        let keys = (ended.flatMap { [$0.key, $0.recordKey] } + lockTable.takeEndedMarks()).sorted(by: KeyRange.precedes)
+        guard !keys.isEmpty else { return }
+        changeBesideCommand(keys.map { .deleteRange(DeleteRangeOperation(KeyRange(key: $0))) }, at: place)
         settleStandIns(at: place)
     }
 
@@ -191,7 +191,8 @@ extension CoordinationState {
         }
     }
 
-    private mutating func changeStandIns(_ changes: [MVCC.Operation], at place: Place) {
+    /// Makes changes at a revision of their own.
+    mutating func changeBesideCommand(_ changes: [MVCC.Operation], at place: Place) {
         var (place, unlimited) = (place, Int.max)
         place.purpose = .registry(RegistryWork(result: .hold(.released), hasTransaction: false))
         _ = change(changes, at: place, &unlimited)

@@ -107,6 +107,7 @@ extension CommittedHistory {
     /// Keys that a recovery may rewrite: those that depend on the end of leases, or on cluster time.
     private static let rewritten = [
         "lock-delay/", "unique/b/", "unique/d/", "partition", "topic-floor", "topic-clock", "recovery", "stand-in/",
+        "lock-key/",
     ]
     .map { SystemKeyspace.prefix + $0.utf8 }
 

@@ -170,7 +170,8 @@ package final class CommittedHistory {
         }
     }
 
-    /// K2: an entry may create extra revisions only for `StandIn` keys. Each such revision becomes a moment of its own.
+    /// K2: an entry may create extra revisions only for `StandIn` keys and the marks of lock keys. Each such
+    /// revision becomes a moment of its own.
     private func recordStandIns(through revision: Int64, _ entry: CommittedEntry, _ state: CoordinationState) {
         while keys.last < revision, registries.finding == nil {
             var unlimited = Int.max

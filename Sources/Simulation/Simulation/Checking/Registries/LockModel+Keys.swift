@@ -3,6 +3,9 @@ internal import MVCC
 
 /// L11: a name is one lock, whichever client takes it.
 extension LockModel {
+    /// The prefix of the records of lock keys that were changed.
+    private static let marks = SystemKeyspace.prefix + "lock-key/".utf8
+
     /// The lock name of a key of etcd's form, `NAME/LEASE`; nil for other keys.
     private static func name(of stored: KeyValue) -> [UInt8]? {
         guard stored.lease != .none, !KeyVersions.isOfRegistry(stored.key),
@@ -24,6 +27,7 @@ extension LockModel {
                 key.isInherited = stored.modified <= moved
                 key.isOfLock = key.isInherited || stored.version == 1
             }
+            if state.view.get(Self.marks + stored.key) != nil { key.isOfLock = true }
             self[name].keys.append(key)
         }
         for record in state.view.list(.prefix(StandIn.records)) {
@@ -46,7 +50,8 @@ extension LockModel {
             if let old = change.previous, let name = Self.name(of: old) {
                 let isSame = change.kind == .put && change.current.lease == old.lease
                 if let place = self[name].keys.firstIndex(where: { $0.lease == old.lease }), isSame {
-                    (self[name].keys[place].isOfLock, self[name].keys[place].isInherited) = (false, false)
+                    self[name].keys[place].isInherited = false
+                    if !isOneLock { self[name].keys[place].isOfLock = false }
                     continue
                 }
                 self[name].keys.removeAll { $0.lease == old.lease }
@@ -79,11 +84,13 @@ extension LockModel {
     }
 
     /// Records an extra revision that an entry has created before or after that of its command. Returns false unless it
-    /// changes only `StandIn` keys.
+    /// changes only `StandIn` keys and the marks of lock keys.
     mutating func follow(standIns changes: [Change]) -> Bool {
         changes.allSatisfy { change in
             let key = change.current.key
-            guard key.starts(with: StandIn.records) else { return StandIn(key: key) != nil }
+            guard key.starts(with: StandIn.records) else {
+                return StandIn(key: key) != nil || key.starts(with: Self.marks)
+            }
             guard let standIn = StandIn(key: Array(key.dropFirst(StandIn.records.count))) else { return false }
             self[standIn.name].standIns.removeAll { $0 == standIn.token }
             if change.kind == .put { self[standIn.name].standIns.append(standIn.token) }

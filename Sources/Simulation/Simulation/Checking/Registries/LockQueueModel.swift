@@ -25,7 +25,7 @@ struct LockQueueModel {
     struct Key {
         var token: Int64
         var lease: LeaseID
-        /// Whether the key has no value, like those of etcd's lock clients.
+        /// Whether the key was created without a value, like those of etcd's lock clients.
         var isOfLock = false
         /// Whether the key was migrated from etcd.
         var isInherited = false
