@@ -100,7 +100,7 @@ PARTS = [
     Part("relay", tests("applications/relay.py"), GATE, after=RELEASE, short=["copy", "opposite", "stops"]),
     Part("roles", tests("applications/roles.py"), GATE, after=RELEASE),
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
-      for area, needs in {"locks": ["etcdctl"], "registries": ["curl"], "members": ["etcdctl"],
+      for area, needs in {"locks": ["etcdctl", "curl"], "registries": ["curl"], "members": ["etcdctl"],
                           "users": ["openssl"], "topics": ["curl"], "backups": [], "erasure": [], "files": [],
                           "clients": [], "supervision": ["etcdctl"]}.items()),
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), after=RELEASE, needs=needs)

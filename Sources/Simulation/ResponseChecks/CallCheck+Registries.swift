@@ -50,6 +50,12 @@ extension CallCheck {
             "with \(brief(operation)) returns \(brief(found))")
     }
 
+    private func hasEntries(of take: LockTake, _ token: Int64, at revision: Int64) -> Bool {
+        take.names.allSatisfy { name in
+            window.history?.keys.list(name.range, at: revision).contains { $0.created.number == token } == true
+        }
+    }
+
     /// Returns whether the entry matches the request and the response matches the entry's result. Also returns the
     /// attached transaction and its response, both encoded.
     private func agrees(_ message: [UInt8], _ command: RegistryCommand, _ output: RegistryOutput?) throws -> (
@@ -81,7 +87,13 @@ extension CallCheck {
             guard case .hold(.placed(let token, let isHeld, _)) = output else { return (false, nil) }
             let isNamed =
                 response.fences.count == take.names.count && response.fences.allSatisfy { $0.hasSuffix("=\(token)") }
-            return (isAsked && isNamed && response.token == token && (response.held || !isHeld), nil)
+            // The response to a retry shows the present state, in which the entry may be gone.
+            let isPresent =
+                response.held
+                ? hasEntries(of: take, token, at: response.header?.revision ?? 0)
+                : !isHeld || window.hasBroken(take.lease)
+                    || !hasEntries(of: take, token, at: window.revisions.upperBound)
+            return (isAsked && isNamed && response.token == token && isPresent, nil)
         case .hold(.leave(let leave)):
             let (request, response): (PlaceRequest, PlaceResponse) = (try decode(call.message), try decode(message))
             let isAsked =

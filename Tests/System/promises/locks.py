@@ -73,6 +73,23 @@ def test_holder_writes_to_its_key(lab: Lab) -> None:
     expect("a new key with a value is not of the lock", sh(f"{LOCK} a --wait 0s -- echo ran"), "ran")
 
 
+def test_retry_of_take(lab: Lab) -> None:
+    def take(request: str) -> dict[str, str]:
+        header = f"Grpc-Metadata-Holdfast-Request-Id: u/{request}"
+        body = json.dumps({"names": ["a"], "ttl_milliseconds": 600_000})
+        response: dict[str, str] = json.loads(sh(f"curl -fsS -H '{header}' {locks}/take -d '{body}'"))
+        return response
+
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    locks = f"{sh.member.url}/holdfast/v1/locks"
+    first, second = take("first"), take("second")
+    expect("the first holds", [bool(take(request).get("held")) for request in ["first", "second"]], [True, False])
+    sh.member.call("lease/revoke", ID=first["lease"])
+    found = [(again["token"], bool(again.get("held"))) for again in map(take, ["first", "second"])]
+    expect("now the second holds", found, [(first["token"], False), (second["token"], True)])
+
+
 def test_deadlock(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     inner = "sh -c 'touch $0; until [ -e $1 ]; do sleep 0.1; done; exec holdfast lock $1 --ttl 600 -- true'"

@@ -54,8 +54,10 @@ final class FencedLocksService: Service {
         let command = Command.registry(.hold(.take(take)), try candidate(of: take, announcing: request.value))
         try member.write(command, requested: request, call) { [unowned self] outcome throws(RequestError) in
             guard case .registry(let result) = try outcome.success(),
-                case .hold(.placed(let token, let isHeld, _)) = result.result
+                case .hold(.placed(let token, _, _)) = result.result
             else { throw member.unexpected("a request for a lock has the result of another command") }
+            // A retry gets the stored result, but the entry may have been granted or removed since.
+            let isHeld = names.allSatisfy { member.node.state.locks.standing(of: token, in: $0) == .holds }
             var wait = LockWait(call, names, token: token)
             wait.taken = (response(to: take, token: token, outcome), outcome.replay)
             guard !isHeld, request.waitMilliseconds > 0 else { return finish(wait, isHeld: isHeld) }
