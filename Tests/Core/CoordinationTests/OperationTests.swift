@@ -109,6 +109,17 @@ import Testing
         #expect(try log.add(put(id)).replay == .none && log.state.operations.nameCount == 1)
     }
 
+    @Test("from level 7 all spellings of a text are one ID, and an earlier result keeps its spelling")
+    func spellings() throws {
+        var log = Log()
+        func replay(_ text: String) throws -> Outcome.Replay {
+            try log.add(put(.named(Array(text.utf8), expires: 20_000_000_000))).replay
+        }
+        #expect(try ["a b", "a%20b", "c d"].map(replay) == [.none, .none, .none])
+        try log.add(.raiseFeatureLevel(Feature.requestIDsByText.level))
+        #expect(try ["c d", "e%2Ff", "e/f", "e%252Ff"].map(replay) == [.whole, .none, .whole, .none])
+    }
+
     @Test("the lease of a key with a TTL ends with its last key, also behind a snapshot")
     func leaseOfKey() throws {
         var log = Log()

@@ -347,6 +347,18 @@ def test_subscriber_under_older_lock(lab: Lab) -> None:
     expect("it commits", sh(f"holdfast lock a --ttl 600 -- sh -ec '{script}'"), "1\n2")
 
 
+def test_spellings_of_a_request_id(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    spellings = {"order 17": "order 17", "order%2F17": "order/17", "100%": "100%", "%C3%A9;expires=86400000": "\u00e9"}
+    for sent, name in spellings.items():
+        header = f"Grpc-Metadata-Holdfast-Request-Id: u/{sent}"
+        sh(f"""curl -fsS -H '{header}' {sh.member.url}/v3/kv/put -d '{{"key":"YQ==","value":"MQ=="}}'""")
+        expect(f"{sent} is known", sh(f"holdfast outcome '{name}'").split()[0], "applied")
+        sh(f"holdfast put a 1 --request-id '{name}'")
+    expect("each was applied once", json.loads(sh("holdfast get a -w json"))["kvs"][0]["version"], len(spellings))
+
+
 def test_outcome_of_printed_ids(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("holdfast put a 1 --request-id pay-17")

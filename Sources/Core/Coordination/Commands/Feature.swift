@@ -19,7 +19,7 @@ public enum Feature: CaseIterable, Sendable {
     /// The ``RevisionTimes`` are part of the state, and of its snapshots.
     case revisionTimes
     /// The text of a named request ID identifies its request. It needs no expiry, and a retry may have a different
-    /// expiry.
+    /// expiry, or percent-encode other bytes.
     case requestIDsByText
     /// Changes of users, roles, quotas, alarms and members carry their fencing tokens into the log, or to the leader.
     case fencedAdministration

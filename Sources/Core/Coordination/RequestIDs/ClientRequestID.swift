@@ -8,6 +8,25 @@ public enum ClientRequestID: Hashable, Sendable {
     /// Without one its result is stored for ``ClientRequestLimits/keptNanoseconds``, and afterwards the text counts as new.
     case named([UInt8], expires: UInt64?)
 
+    /// The ID as the libraries spell it: they percent-encode only spaces, `%` and bytes that are not printable
+    /// ASCII. Nil if it has that spelling already, or would be too long in it.
+    var respelled: ClientRequestID? {
+        func isPlain(_ byte: UInt8) -> Bool { (0x21..<0x7F).contains(byte) && byte != UInt8(ascii: "%") }
+        func digit(_ byte: UInt8) -> UInt8? { UInt8(String(Unicode.Scalar(byte)), radix: 16) }
+        guard case .named(let text, let expires) = self, !text.allSatisfy(isPlain) else { return nil }
+        var (rest, spelled) = (text[...], [UInt8]())
+        while var byte = rest.popFirst() {
+            // A `%` without two digits stands for itself.
+            if byte == UInt8(ascii: "%"), case let digits = rest.prefix(2).compactMap(digit), digits.count == 2 {
+                byte = digits[0] << 4 | digits[1]
+                rest.removeFirst(2)
+            }
+            spelled += isPlain(byte) ? [byte] : Array("%\(byte < 16 ? "0" : "")\(String(byte, radix: 16))".utf8)
+        }
+        guard spelled != text, spelled.count <= ClientRequestLimits.nameBytesMax else { return nil }
+        return .named(spelled, expires: expires)
+    }
+
     func add(to hash: inout StableHash) {
         switch self {
         case .issued(let client, let sequence):

@@ -7,6 +7,7 @@ internal import MVCC
 
 /// A client's request that is being executed.
 struct PendingClientRequest: Sendable {
+    /// As the client has spelled it, and as the registries' records show it.
     var id: ClientRequestID
     var user: UserName
     /// The digest from its ``Conditions``.
@@ -15,11 +16,22 @@ struct PendingClientRequest: Sendable {
 
 /// Checks the conditions of clients' commands, and stores the results of those with a request ID.
 extension CoordinationState {
+    /// The ID under which the result of a request is stored. All spellings of a text are one ID, except for a spelling
+    /// that was stored below ``Feature/requestIDsByText``.
+    @inline(__always)
+    public func storedID(for id: ClientRequestID, of user: UserName, at time: UInt64) -> ClientRequestID {
+        guard case .named = id, allows(.requestIDsByText), let respelled = id.respelled,
+            operations.isNew(id, of: user, at: time)
+        else { return id }
+        return respelled
+    }
+
     /// Checks the conditions of a command when its entry is applied. Returns its outcome if it is not executed.
     /// Otherwise its request ID is ``underWay``.
     mutating func settle(_ conditions: borrowing Conditions, by user: UserName, at time: UInt64) -> Outcome? {
         operations.forget(dueBy: time)
-        guard let id = conditions.operation else { return rejection(of: conditions.fences, at: time).map(rejected) }
+        guard let sent = conditions.operation else { return rejection(of: conditions.fences, at: time).map(rejected) }
+        let id = storedID(for: sent, of: user, at: time)
         var isNew = false
         if case .issued(let client, let sequence) = id {
             isNew = operations.touch(
@@ -36,7 +48,7 @@ extension CoordinationState {
             operations.remember(id, of: user, ClientRequestRecord(outcome, digest: conditions.digest), at: time)
             return outcome
         }
-        underWay = PendingClientRequest(id: id, user: user, digest: conditions.digest)
+        underWay = PendingClientRequest(id: sent, user: user, digest: conditions.digest)
         return nil
     }
 
@@ -103,7 +115,8 @@ extension CoordinationState {
             }
         case .close(let client):
             return finish(.operation(.closed(operations.close(client, of: user))), at: place, about: payload)
-        case .settle(let id):
+        case .settle(let sent):
+            let id = storedID(for: sent, of: user, at: time)
             return finish(.operation(.settled(settle(id, of: user, at: time))), at: place, about: payload)
         }
     }

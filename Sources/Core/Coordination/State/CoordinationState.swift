@@ -296,7 +296,8 @@ public struct CoordinationState: Sendable {
         operation.id.add(to: &extended)
         record.add(to: &extended)
         runningHash = extended.value
-        operations.remember(operation.id, of: operation.user, record, at: time)
+        let id = storedID(for: operation.id, of: operation.user, at: time)
+        operations.remember(id, of: operation.user, record, at: time)
     }
 
     /// Stores no result, so that the request can be sent again with the same ID.

@@ -49,7 +49,8 @@ extension ServiceHost {
             if hasMutation(.digestHasItemIDs) { return digest(content) }
         #endif
         let (bare, user) = (digest(content.blanking(items)), (try? user(of: call)) ?? UserName(""))
-        let isBare = expiry == nil || node.state.operations.digest(of: id, of: user, at: node.state.time) == bare
+        let stored = node.state.storedID(for: id, of: user, at: node.state.time)
+        let isBare = expiry == nil || node.state.operations.digest(of: stored, of: user, at: node.state.time) == bare
         return isBare ? bare : digest(content)
     }
 
@@ -65,7 +66,8 @@ extension ServiceHost {
         {
             throw RequestError(mismatch)
         }
-        return node.state.operations.hasResult(id, of: user, at: node.state.time)
+        let stored = node.state.storedID(for: id, of: user, at: node.state.time)
+        return node.state.operations.hasResult(stored, of: user, at: node.state.time)
     }
 
     /// The fencing tokens of a call. Rejects it if its conditions are malformed.

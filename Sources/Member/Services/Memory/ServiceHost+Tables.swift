@@ -37,7 +37,8 @@ extension ServiceHost {
         {
             return
         }
-        guard table.isNew(id, of: user ?? UserName(""), at: time) else { return }
+        let stored = node.state.storedID(for: id, of: user ?? UserName(""), at: time)
+        guard table.isNew(stored, of: user ?? UserName(""), at: time) else { return }
         throw RequestError(
             RegistryError(
                 .limit,

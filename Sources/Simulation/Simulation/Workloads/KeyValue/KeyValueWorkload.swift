@@ -375,7 +375,7 @@ final class KeyValueWorkload: Workload {
         guard case .policy(.reclaim(.clear(.requestIDs, _))) = parts.command else { return }
         for (text, user) in namesSinceClear {
             let retry = ClientRequestID.named(text, expires: state.time + ClientRequestLimits.lifetimeNanoseconds)
-            if state.operations.isNew(retry, of: user, at: state.time) {
+            if state.operations.isNew(state.storedID(for: retry, of: user, at: state.time), of: user, at: state.time) {
                 return violate(.k6, "after entry \(entry.index) the executed request \(retry) counts as new")
             }
         }
