@@ -368,6 +368,9 @@ def test_outcome_of_printed_ids(lab: Lab) -> None:
     sh(f"holdfast put a 2 --request-id {'x' * 128}")
     for printed, revision in [("u/pay-17", 2), (f"c/{client}/1", 3), (f"u/{'x' * 128}", 4)]:
         expect(printed, sh(f"holdfast outcome {printed}"), f"applied at revision {revision}")
+    expect("an expired ID may have been applied", sh("! holdfast outcome 'u/old;expires=0'"), "unknown")
+    sh("holdfast put b 1 --request-id 'b 1'")
+    expect("an ID with a space", sh("holdfast outcome 'u/b 1'").split()[0], "applied")
 
 
 def test_hexadecimal_flags(lab: Lab) -> None:

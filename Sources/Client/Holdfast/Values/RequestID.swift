@@ -35,6 +35,18 @@ public struct RequestID: Hashable, Sendable, CustomStringConvertible {
         text = description
     }
 
+    /// Reads an ID as an error or the audit log prints it, which may have spaces and an expiry.
+    package init?(printed: String) {
+        let mark = printed.firstRange(of: ";expires=")
+        let text = String(printed[..<(mark?.lowerBound ?? printed.endIndex)])
+        guard text.hasPrefix("u/") || RequestID(description: text) != nil else { return nil }
+        self.text = text
+        expiry = mark.flatMap { UInt64(printed[$0.upperBound...]) }
+    }
+
+    /// The same ID for any expiry; nil if it has none.
+    package var withoutExpiry: RequestID? { expiry == nil ? nil : RequestID(text: text) }
+
     public var description: String { text }
 
     package static let nameRule =

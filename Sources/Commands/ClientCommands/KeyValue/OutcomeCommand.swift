@@ -18,8 +18,7 @@ struct OutcomeCommand: CheckingCommand {
         examples: [.init("outcome order-17", "after `put --request-id order-17` was interrupted")]
     ) { line throws(UsageError) in
         let text = line.words[0]
-        let printed = text.firstRange(of: ";expires=").map { String(text[..<$0.lowerBound]) } ?? text
-        let ids = [FlagValueType.requestID.read(text), RequestID(description: printed)].compactMap { $0 }
+        let ids = [FlagValueType.requestID.read(text), RequestID(printed: text)].compactMap { $0 }
         guard let id = ids.first else { throw line.problem("ID: use \(FlagValueType.requestID.allowed)") }
         return OutcomeCommand(id: id, printed: ids.dropFirst().first)
     }
@@ -34,20 +33,29 @@ struct OutcomeCommand: CheckingCommand {
 
     /// A name may look like a printed ID, and counts first if the cluster has a result for it.
     private func report(from client: HoldfastClient) async throws(HoldfastError) -> RequestReport {
-        guard let printed else { return try await client.report(on: id) }
+        guard let printed else { return try await Self.report(on: id, client) }
         var named: RequestReport?
         do throws(HoldfastError) { named = try await client.report(on: id) } catch {
             guard error.kind == .invalid else { throw error }
         }
         if let named, named.hasResult { return named }
         do throws(HoldfastError) {
-            let report = try await client.report(on: printed)
+            let report = try await Self.report(on: printed, client)
             if let named, named.outcome == .forgotten, !report.hasResult { return named }
             return report
         } catch {
             guard let named, error.kind == .invalid else { throw error }
             return named
         }
+    }
+
+    /// After the expiry of an ID, only a stored result counts: without one the write may have been applied.
+    private static func report(on id: RequestID, _ client: HoldfastClient) async throws(HoldfastError) -> RequestReport
+    {
+        let report = try await client.report(on: id)
+        guard report.outcome == .forgotten, let name = id.withoutExpiry else { return report }
+        let later = try await client.report(on: name)
+        return later.hasResult ? later : report
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
