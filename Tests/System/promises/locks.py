@@ -149,6 +149,19 @@ def test_minimum_time(lab: Lab) -> None:
     expect("its holder can clear it", sh(f"{LOCK} a --wait 0s -- echo ran"), "ran")
 
 
+def test_clear_spares_a_running_holder(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    job = f"{LOCK} a --permits 2 --wait 0s --min-hold 1h --"
+    sh(f"{job} true")
+    running = sh.start("running", f"{job} sh -c 'echo holds; until [ -e end ]; do sleep 0.1; done'")
+    running.wait_for_output("holds")
+    sh("holdfast lock --clear a; touch end")
+    expect("it ends", running.exit_code(), 0)
+    expect("the former holder's permit is free", sh(f"{job} echo ran"), "ran")
+    sh.fails(f"{job} true", "held by another", 75)
+
+
 def test_failed_release(lab: Lab) -> None:
     sh = Shell(lab.member("--bcrypt-cost", "4").start())
     sh.log_in_as_root()

@@ -15,8 +15,13 @@ extension FencedLockCommand {
             return LockLeave([.lock(queue)], token: token)
                 .decide(in: registry, mustHold: hasTransaction && registry.allows(Feature.oneLock))
         case .leave(let leave): return leave.decide(in: registry, mustHold: hasTransaction)
-        case .clearElection(let queue): return Self.clear(LockName.election(queue).delayed, of: 0, registry)
-        case .keep(let queue, let token, milliseconds: 0): return Self.clear(queue, of: token, registry)
+        case .clearElection(let queue): return Self.clear(LockName.election(queue).delayed, registry) { _ in true }
+        case .keep(let queue, token: 0, milliseconds: 0):
+            return Self.clear(queue, registry) { token in
+                !registry.allows(.oneLock) || registry.enclosingTokens.contains(token)
+                    || registry.locks.standing(of: token, in: .lock(queue)) == .gone
+            }
+        case .keep(let queue, let token, milliseconds: 0): return Self.clear(queue, registry) { $0 == token }
         case .keep(let queue, let token, let milliseconds):
             guard let holder = registry.locks.entry(token, in: .lock(queue)),
                 registry.locks.standing(of: token, in: .lock(queue)) == .holds
@@ -32,10 +37,12 @@ extension FencedLockCommand {
         }
     }
 
-    /// Ends the delay of a token; with 0, all delays.
-    private static func clear(_ queue: FencedLockQueue, of token: Int64, _ registry: RegistryView) -> RegistryDecision {
-        var delays = token == 0 ? LockDelays() : queue.delays(in: registry.store)
-        delays.remove(of: token)
+    /// Ends the delays of some tokens.
+    private static func clear(_ queue: FencedLockQueue, _ registry: RegistryView, isCleared: (Int64) -> Bool)
+        -> RegistryDecision
+    {
+        var delays = queue.delays(in: registry.store)
+        delays.remove(ofTokens: isCleared)
         return .done(registry[queue.delayKey] == nil ? [] : [queue.storing(delays)], .hold(.released))
     }
 }

@@ -8,7 +8,8 @@ public enum FencedLockCommand: Hashable, Sendable {
     /// Removes the entry with this token, whether it holds the lock or waits.
     case release(FencedLockQueue, token: Int64)
     /// Keeps this holder's place in the lock occupied for a minimum time, even if it is released or its lease ends. 0
-    /// milliseconds end its minimum time and its delay; with token 0, those of all holders.
+    /// milliseconds end its minimum time and its delay; with token 0, those of all former holders, and of the holders
+    /// whose tokens the command carries. Below ``Feature/oneLock`` token 0 ends those of all holders.
     case keep(FencedLockQueue, token: Int64, milliseconds: UInt64)
     case take(LockTake)
     case leave(LockLeave)

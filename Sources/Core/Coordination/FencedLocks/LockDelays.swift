@@ -92,7 +92,7 @@ public struct LockDelays: Hashable, Sendable {
         self.isPerHolder = isPerHolder
     }
 
-    mutating func remove(of token: Int64) { all.removeAll { $0.token == token } }
+    mutating func remove(ofTokens isCleared: (Int64) -> Bool) { all.removeAll { isCleared($0.token) } }
 
     mutating func remove(endedBy time: UInt64, timeOfDay: UInt64?) {
         all.removeAll { $0.end(at: time, timeOfDay: timeOfDay) <= time }

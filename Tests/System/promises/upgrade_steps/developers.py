@@ -70,6 +70,12 @@ LOCKS = [
          holdfast elect e second --lock-delay 60s -- true &
          kill -KILL $first; sleep 6
          [-has-]{+lacks+} second "$(timeout 2 holdfast elect e --observe)" """, "'second' is not in"),
+    Step("the minimum time of a running holder", """
+         holdfast lock job --min-hold 1h -- sh -c '
+             echo $HOLDFAST_LOCK_TOKEN >token; until [ -e end ]; do sleep 0.1; done' &
+         eventually test -s token
+         post /holdfast/v1/locks/keep '{"name": "job"{+, "token": '$(cat token)'+}}'
+         touch end; wait $!; exits_with 0 holdfast lock job --wait 0s -- true""", "exit code 75"),
     Step("a list of tokens", "[-$OLD-]{+holdfast+} lock a=1,held/b -- $OLD put key value", "STALE_TOKEN"),
 ]
 

@@ -13,6 +13,8 @@ struct LockModel {
     var queues: [[UInt8]: LockQueueModel] = [:]
     var broken: Set<LeaseID> = []
     var recoveryEnd: UInt64?
+    /// The fencing tokens of locks and elections that the current command carries.
+    var carriedTokens: [Int64] = []
     /// The highest token that each guarded resource has seen.
     private var seen: [[UInt8]: Int64] = [:]
     /// The tokens that have held a lock or won an election, or have waited only for a delay.
@@ -115,7 +117,10 @@ struct LockModel {
             return (.l9, "\(isKept ? "keeps" : "does not keep") the place of token \(token)")
         }
         if milliseconds == 0 {
-            self[queue.name].delays.removeAll { token == 0 || $0.token == token }
+            let others = self[queue.name].places.filter {
+                isOneLock && !broken.contains($0.lease) && !carriedTokens.contains($0.token)
+            }.map(\.token)
+            self[queue.name].delays.removeAll { token == 0 ? !others.contains($0.token) : $0.token == token }
         } else if isKept, let place = self[queue.name].places.first(where: { $0.token == token }) {
             self[queue.name].delay(place, until: time + milliseconds * 1_000_000, epoch: epoch, at: time)
         }

@@ -116,6 +116,12 @@ struct RegistryModel {
             return (.l5, "rejects a write under \(fences.map(\.token)), which exist")
         }
         guard !outcome.isOverQuota else { return nil }
+        locks.carriedTokens = fences.compactMap { fence in
+            switch fence.resource {
+            case .hold, .queue: fence.token
+            case .claim, .partition, .lease, .item: nil
+            }
+        }
         return check(
             parts.command, outcome,
             in: ClaimModel.Context(leases: Set(leases.keys), time: time, user: parts.user, view: view))
