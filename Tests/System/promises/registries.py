@@ -359,6 +359,13 @@ def test_spellings_of_a_request_id(lab: Lab) -> None:
     expect("each was applied once", json.loads(sh("holdfast get a -w json"))["kvs"][0]["version"], len(spellings))
 
 
+def test_request_id_of_a_key_that_resembles_an_item(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    sh(f"holdfast put c/t0{'a' * 31} 1 --request-id once")
+    sh.fails(f"holdfast put c/t1{'0' * 31} 1 --request-id once", "other contents")
+
+
 def test_outcome_of_printed_ids(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh("holdfast put a 1 --request-id pay-17")

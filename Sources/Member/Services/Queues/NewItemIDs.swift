@@ -3,11 +3,13 @@ internal import EtcdAPI
 internal import MVCC
 
 extension Command {
-    /// The IDs of the items that the command adds to queues, in any branch.
+    /// The IDs of the items that the command adds to queues, in any branch. Clients generate IDs only in
+    /// `QueueLayout.newRange`, so any other key is the same in a retry.
     var newItemIDs: Set<[UInt8]> {
+        let new = ItemIDs(start: QueueLayout.newRange.start, end: QueueLayout.newRange.end)
         func ids(of operation: MVCC.Operation) -> [[UInt8]] {
             switch operation {
-            case .put(let put): QueueLayout.chosenID(in: put.key).map { [$0] } ?? []
+            case .put(let put): QueueLayout.chosenID(in: put.key).map { new.contains($0) ? [$0] : [] } ?? []
             case .transaction(let nested): (nested.success + nested.failure).flatMap(ids)
             case .range, .deleteRange: []
             }
