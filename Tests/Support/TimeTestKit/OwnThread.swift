@@ -12,6 +12,9 @@ public struct OwnThread: SuiteTrait, TestTrait, TestScoping {
     public func provideScope(
         for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void
     ) async throws {
+        // Each of these queues behind the tests that compute, which take a few such rounds to start. Until they are
+        // done, a test that needs a common thread would only keep its server busy.
+        for _ in 0..<10 { await Task.detached {}.value }
         try await withTaskExecutorPreference(ThreadExecutor()) {
             await Turns.all.take()
             defer { Turns.all.giveBack() }
