@@ -20,7 +20,6 @@ import TimeTestKit
                 try await Snippets.lastWorker(client)
                 try await Snippets.semaphore(client)
                 try await Snippets.electing(client)
-                try await client.uniqueNames(in: "users").define()
                 try await Snippets.claiming(client)
                 let keys = try await client.list(.all).content.map(\.key)
                 #expect(
