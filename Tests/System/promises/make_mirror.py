@@ -20,7 +20,8 @@ def keys(sh: Shell) -> list[str]:
 def test_restart_continues(lab: Lab) -> None:
     for number, server in enumerate([None, programs.etcd_3_5()]):
         sh, there = (Shell((lab.member(server=server) if server else lab.member()).start()) for _ in range(2))
-        for flag in ["", f"--rev {sh.member.put('first') + 1}"]:
+        for has_start in [False, True]:
+            flag = f"--rev {sh.member.put('first') + 1}" if has_start else ""
             line = f"holdfast make-mirror {there.member.endpoint} --prefix k/ {flag}"
             killed = sh.start(f"killed{number}", line)
             arrives(sh, there, "k/deleted")
