@@ -26,12 +26,18 @@ extension CoordinationState {
         return respelled
     }
 
+    /// The same for the path of each request. It changes nothing, and is `mutating` only to avoid a copy of the state.
+    @inline(never)
+    mutating func storedID(ofNamed id: ClientRequestID, of user: UserName, at time: UInt64) -> ClientRequestID {
+        storedID(for: id, of: user, at: time)
+    }
+
     /// Checks the conditions of a command when its entry is applied. Returns its outcome if it is not executed.
     /// Otherwise its request ID is ``underWay``.
     mutating func settle(_ conditions: borrowing Conditions, by user: UserName, at time: UInt64) -> Outcome? {
         operations.forget(dueBy: time)
         guard let sent = conditions.operation else { return rejection(of: conditions.fences, at: time).map(rejected) }
-        let id = storedID(for: sent, of: user, at: time)
+        let id = if case .named = sent { storedID(ofNamed: sent, of: user, at: time) } else { sent }
         var isNew = false
         if case .issued(let client, let sequence) = id {
             isNew = operations.touch(

@@ -296,7 +296,8 @@ public struct CoordinationState: Sendable {
         operation.id.add(to: &extended)
         record.add(to: &extended)
         runningHash = extended.value
-        let id = storedID(for: operation.id, of: operation.user, at: time)
+        var id = operation.id
+        if case .named = id { id = storedID(ofNamed: id, of: operation.user, at: time) }
         operations.remember(id, of: operation.user, record, at: time)
     }
 
