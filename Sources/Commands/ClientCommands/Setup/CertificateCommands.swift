@@ -42,7 +42,7 @@ private struct CertificateIssueCommand: ClientCommand {
     ) { line throws(UsageError) in
         let prefix = try line.value(of: grant)
         guard prefix != "" else { throw line.problem("--grant needs a prefix that is not empty") }
-        if let prefix, includesSharedNames(prefix) {
+        if let prefix, prefix.coversSharedNames {
             throw line.problem(
                 "--grant \(UsageError.quoted(prefix)) would include names that begin with holdfast/ or $, which all applications share: use another prefix"
             )
@@ -51,11 +51,6 @@ private struct CertificateIssueCommand: ClientCommand {
         return CertificateIssueCommand(
             path: try SnapshotPath.read(line.given), user: line.words[1], prefix: prefix,
             days: try line.given.value(of: SetupCommand.days))
-    }
-
-    /// The same rule as for `--tenant`.
-    private static func includesSharedNames(_ prefix: String) -> Bool {
-        ["holdfast/", "$"].contains { $0.utf8.starts(with: prefix.utf8) || prefix.utf8.starts(with: $0.utf8) }
     }
 
     let path: String

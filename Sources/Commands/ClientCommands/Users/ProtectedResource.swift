@@ -193,10 +193,7 @@ extension ProtectedResource {
         guard !isPrefix || kind.takesPrefix else {
             throw line.problem("--\(kind.rawValue) cannot be used with --prefix")
         }
-        let isReserved = ["holdfast/", "$"].contains {
-            $0.utf8.starts(with: name.utf8) || name.utf8.starts(with: $0.utf8)
-        }
-        guard kind != .tenant || !isReserved else {
+        guard kind != .tenant || !name.coversSharedNames else {
             throw line.problem(
                 "--tenant \(UsageError.quoted(name)) would include names that begin with holdfast/ or $, which all tenants share: use another prefix"
             )
@@ -287,5 +284,12 @@ struct ResourcePermissionCommand: ResponseCommand {
                 "\(error.message)\nOnly some of the permissions were changed. Run the command again.", cause: error)
         }
         return response
+    }
+}
+
+extension String {
+    /// Whether a permission for this prefix would include names that all applications share.
+    var coversSharedNames: Bool {
+        ["holdfast/", "$"].contains { $0.utf8.starts(with: utf8) || utf8.starts(with: $0.utf8) }
     }
 }
