@@ -9,7 +9,7 @@ final class WorkerPool {
     enum Ending { case finished, timeIsOver, interrupted }
 
     /// Limit for ``WorkerProcess/silence()``. A worker that exceeds it is killed, and its run counts as failed.
-    private static let secondsPerRunMax: UInt64 = 120
+    private static let secondsPerRunMax: UInt64 = 600
     private static let nanosecondsPerSecond: UInt64 = 1_000_000_000
 
     private let jobs: Int

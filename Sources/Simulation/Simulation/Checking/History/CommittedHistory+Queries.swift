@@ -100,7 +100,7 @@ extension CommittedHistory {
 
     func checkUsage(_ state: CoordinationState) -> String? {
         for (position, quota) in state.quotas.quotas.enumerated() where !quota.isOfUser {
-            let used = QuotaModel.usage(quota, keys, at: state.revision.number, state.allows(.tenants))
+            let used = quotas.recount(quota, keys, at: state.revision.number, state.allows(.tenants))
             let counted = state.usage(ofQuotaAt: position)
             if counted != used { return "counts \(counted) for \(quota), which has \(used)" }
         }

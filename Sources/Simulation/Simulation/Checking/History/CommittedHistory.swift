@@ -45,7 +45,7 @@ package final class CommittedHistory {
     /// model's first.
     private(set) var entries: [UInt64: (hash: UInt64, moment: Int, term: UInt64?)] = [:]
     private(set) var registries = RegistryModel()
-    private(set) var quotas: QuotaModel
+    var quotas: QuotaModel
     /// Each version of the users and roles, with the moment from which it applies.
     private(set) var permissions: [(moment: Int, model: PermissionModel)] = []
     private var lastAccessRecord: UInt64 = 0

@@ -6,6 +6,7 @@ struct QuotaModel {
     private var quotas: [Quota]
     /// Every set of quotas that has been in force, oldest first.
     private(set) var versions: [Set<Quota>]
+    private var recounts: [Quota: (revision: Int64, withRegistries: Bool, usage: QuotaUsage)] = [:]
 
     init(_ state: CoordinationState) { (quotas, versions) = (state.quotas.quotas, [Set(state.quotas.quotas)]) }
 
@@ -63,6 +64,26 @@ struct QuotaModel {
     private func standIns(below prefix: [UInt8], _ keys: KeyVersions) -> [KeyValue] {
         keys.changes(at: keys.last - 1).filter { $0.kind == .put }.map(\.current)
             .filter { $0.key.starts(with: prefix) && StandIn(key: $0.key) != nil }
+    }
+
+    /// A recount reads all keys of the registries. So the last one is used again until a key of the quota changes.
+    mutating func recount(_ quota: Quota, _ keys: KeyVersions, at revision: Int64, _ withRegistries: Bool) -> QuotaUsage
+    {
+        guard revision == keys.last else { return Self.usage(quota, keys, at: revision, withRegistries) }
+        func counts(_ key: [UInt8]) -> Bool {
+            key.starts(with: quota.name) || key.starts(with: SystemKeyspace.prefix + "sweep/q".utf8)
+                || Self.name(of: key)?.starts(with: quota.name) == true
+        }
+        var known: QuotaUsage?
+        if let last = recounts[quota], last.withRegistries == withRegistries,
+            (1...16).contains(revision - last.revision)
+        {
+            let changes = ((last.revision + 1)...revision).flatMap { keys.changes(at: $0) }
+            if !changes.contains(where: { counts($0.current.key) }) { known = last.usage }
+        }
+        let usage = known ?? Self.usage(quota, keys, at: revision, withRegistries)
+        recounts[quota] = (revision, withRegistries, usage)
+        return usage
     }
 
     static func usage(_ quota: Quota, _ keys: KeyVersions, at revision: Int64, _ withRegistries: Bool) -> QuotaUsage {
