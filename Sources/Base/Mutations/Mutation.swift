@@ -501,6 +501,9 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
     case rewriteSkipsDirectoryFlush = 953
     case rewriteDeletesSegmentsEarly = 954
 
+    // Safe defaults.
+    case newWaiterLeavesInOutage = 960
+
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }
 

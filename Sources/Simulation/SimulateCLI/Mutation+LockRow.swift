@@ -38,6 +38,8 @@
                 Row("only a read checks the tokens of a change of users", whole: "fenced-change", seeds: 40)
             case .memberChangeSkipsTokens:
                 Row("the leader does not check the tokens of a change of members", whole: "fenced-change", seeds: 40)
+            case .newWaiterLeavesInOutage:
+                Row("a waiter leaves if an outage hits its first request", whole: "election,outage", seeds: 40)
             default: nil
             }
         }

@@ -51,20 +51,21 @@ package final class ElectionWorkload: Workload {
                 // Does what `campaign` does, but with access to the session.
                 try await worker.client.repeatingAfterLoss {
                     let wanted = Acquisition(.election("election", announcing: Value(worker.name)))
-                    var isWaiting = false
+                    var (isWaiting, hasWon) = (false, false)
                     do {
                         try await worker.client.hold(
                             wanted, timeToLive: worker.timeToLive, afterEntry: { isWaiting = true }
                         ) { hold in
-                            isWaiting = false
+                            (isWaiting, hasWon) = (false, true)
                             let steps = worker.host.isStopping ? .max : worker.draw(below: 8)
                             try await holders.hold("election", hold.tokens[0], in: hold.session, steps: steps, worker)
                         }
                     } catch let error as HoldfastError {
+                        // The first request may have entered the queue without a response.
+                        let hasLeft =
+                            isWaiting ? error.cause == .unconfirmedLease : !hasWon && error.kind == .unavailable
                         // Below feature level 7 a candidate has an ordinary session.
-                        if isWaiting, error.cause == .unconfirmedLease, error.outcome == .unknown,
-                            worker.host.hasNewestLevel
-                        {
+                        if hasLeft, error.outcome == .unknown, worker.host.hasNewestLevel {
                             worker.host.violate(
                                 .goesOn, "\(worker.name) has left the queue because of an outage: \(error)")
                         }

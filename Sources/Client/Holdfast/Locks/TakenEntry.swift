@@ -40,7 +40,8 @@ struct TakenEntry: ServiceEntry {
         let began = HoldfastClock().now
         var entry: Self
         do throws(HoldfastError) {
-            entry = Self(request, try await send(request, wait, session), session)
+            let isEndless = ownsLease && wanted.patience == .unlimited
+            entry = Self(request, try await send(request, wait, session, waitsThroughOutages: isEndless), session)
         } catch {
             if error.lacksUpdates { return nil }
             await withdraw(request, after: error, session)
@@ -80,7 +81,10 @@ struct TakenEntry: ServiceEntry {
         return tokens.contains { token in held.contains { $0.resource == token.resource } }
     }
 
-    private static func send(_ request: TakeRequest, _ wait: Duration, _ session: Session)
+    /// A retry is safe, because a second request with the same lease gets the same entry.
+    ///
+    /// - Parameter waitsThroughOutages: whether a request that may have entered the queue is retried until a member responds.
+    private static func send(_ request: TakeRequest, _ wait: Duration, _ session: Session, waitsThroughOutages: Bool)
         async throws(HoldfastError) -> TakeResponse
     {
         let (client, grantsLease) = (session.client, request.ttlMilliseconds > 0)
@@ -96,10 +100,27 @@ struct TakenEntry: ServiceEntry {
         do throws(HoldfastError) {
             return try await send()
         } catch {
-            // Later writes have evicted the request ID. A retry is safe, because a second request with the same lease
-            // gets the same entry.
-            guard error.code == .requestForgotten else { throw error }
-            return try await send()
+            // Later writes have evicted the request ID.
+            if error.code == .requestForgotten, !waitsThroughOutages { return try await send() }
+            #if Mutations
+                if error.isOutage, hasMutation(.newWaiterLeavesInOutage) { throw error }
+            #endif
+            guard waitsThroughOutages, error.outcome == .unknown, error.allowsAnotherTake else { throw error }
+        }
+        var backoff = Backoff()
+        while true {
+            do throws(HoldfastError) {
+                guard (try? await backoff.pause()) != nil else {
+                    throw HoldfastError(.cancelled, .unknown, "the task was cancelled")
+                }
+                return try await send()
+            } catch {
+                guard !error.allowsAnotherTake else { continue }
+                // The outcome of this request says nothing about the earlier ones.
+                var error = error
+                (error.outcome, error.request) = (.unknown, nil)
+                throw error
+            }
         }
     }
 
@@ -193,6 +214,10 @@ struct TakenEntry: ServiceEntry {
             throw error
         }
     }
+}
+
+extension HoldfastError {
+    fileprivate var allowsAnotherTake: Bool { kind == .unavailable || code == .requestForgotten }
 }
 
 extension TakeRequest {
