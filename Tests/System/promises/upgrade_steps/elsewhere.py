@@ -33,7 +33,6 @@ IN_OTHER_TESTS = {
     "`cluster demo`": ("System/operations/cluster.py", "def test_demo("),
 }
 
-SWIFT = "it needs a build of the Swift library of 0.3.0, and of a program for each side"
 TOOLS = "of 0.3.0 only `holdfast` is built"
 
 NOT_RUN = {
@@ -42,13 +41,6 @@ NOT_RUN = {
     "below `\\0holdfast/`": "the read would have to win a race with the leader's next entries",
     "while they change quickly": "the history would have to be compacted between two pages of one command",
     "`CONFIG_PROC_CHILDREN`": "it needs another kernel",
-    "deprecated names": SWIFT,
-    "`WorkQueue.take()`": SWIFT,
-    "`sessionExpired`": SWIFT,
-    "a topic's limit with nil": SWIFT,
-    "permission for the feed's lock": SWIFT,
-    "a Swift program under": SWIFT,
-    "a cache is saved": SWIFT,
     "the trait `Zoo`": TOOLS,
     "`simulate leases`": TOOLS,
     "runs of `chaos`": TOOLS,

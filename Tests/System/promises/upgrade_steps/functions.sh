@@ -215,3 +215,25 @@ def revoke_leases():
 '
     "${PYTHON:-python3}" -c "$head$(cat)"
 }
+
+# Builds the Swift program on standard input as `./program`, with the library from the build of `holdfast`. It has a
+# `client`, whose `configuration` it can change above a line `---`.
+swift_program() {
+    local build text maps=() map objects
+    build=$(dirname "$(command -v holdfast)")
+    text=$(cat)
+    if [[ $text != *$'\n---\n'* ]]; then text=$'\n---\n'$text; fi
+    cat >main.swift <<END
+import Holdfast
+
+var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:2379"])
+${text%%$'\n---\n'*}
+try await HoldfastClient.connected(with: configuration) { client in
+${text#*$'\n---\n'}
+}
+END
+    for map in "$build"/C[A-Z]*.build/module.modulemap; do maps+=(-Xcc "-fmodule-map-file=$map"); done
+    mapfile -t objects < <(grep -v /HoldfastCLI.build/ "$build/holdfast.product/Objects.LinkFileList")
+    swiftc -swift-version 6 -module-cache-path "$MODULE_CACHE" -I "$build/Modules" "${maps[@]}" main.swift \
+        "${objects[@]}" -o program
+}

@@ -30,3 +30,8 @@ class Step:
 def python(program: str) -> str:
     """The shell script that runs this program. functions.sh has the names that it can use."""
     return f"python_program <<'END'\n{textwrap.dedent(program)}\nEND\n"
+
+
+def swift(program: str) -> str:
+    """The shell script that builds this program as `./program`. functions.sh has the names that it can use."""
+    return f"swift_program <<'END'\n{textwrap.dedent(program)}\nEND\n"

@@ -12,13 +12,14 @@ from pathlib import Path
 
 import developers
 import operators
+import swift_programs
 from elsewhere import IN_OTHER_TESTS, NOT_RUN
 from step import Step
 
 from harness import ROOT, Lab, attempt, expect, programs, run, skip
 
 RELEASE = "681333c0"
-STEPS = [*operators.STEPS, *developers.STEPS]
+STEPS = [*operators.STEPS, *developers.STEPS, *swift_programs.STEPS]
 FUNCTIONS = Path(__file__).with_name("functions.sh")
 # The end of a script ends all that it has started.
 ISOLATED = ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
@@ -53,7 +54,8 @@ def outcome(lab: Lab, step: Step, program: str, is_upgraded: bool) -> tuple[bool
     lines = [f"cd {tempfile.mkdtemp(dir=lab.folder)}", f". {FUNCTIONS}", f"use {older} {lab.folder}/Sources",
              "member 2379", step.before, *([f"use {lab.holdfast} {ROOT}/Sources", "upgrade"] if is_upgraded else []),
              f"echo {BEGIN}", program]
-    variables = {"OLD": older, "PYTHON_3_10": programs.from_conda("python-oldest", "python")}
+    variables = {"OLD": older, "PYTHON_3_10": programs.from_conda("python-oldest", "python"),
+                 "MODULE_CACHE": str(lab.folder / "modules")}
     done = attempt("timeout", "--signal=KILL", 240, *ISOLATED, "bash", "-ec",
                    "\n".join(["exec 2>&1", *lines, "exit"]), environment=variables)
     preparation, begin, output = done.stdout.partition(BEGIN)
