@@ -28,10 +28,11 @@ public struct Migrator: Sendable {
 
     /// Copies, follows, and switches over. The last event says which side is open, also if the task is cancelled.
     ///
-    /// - Parameter leaseGraceMilliseconds: see ``Coordination/MigrationStep/finish(at:leaseGrace:)``.
-    public func move(leaseGraceMilliseconds: UInt64) async throws {
+    /// - Parameter leaseGraceMilliseconds: see ``Coordination/MigrationStep/finish(at:leaseGrace:)``. Nil for no limit.
+    public func move(leaseGraceMilliseconds: UInt64?) async throws {
+        let grace = leaseGraceMilliseconds.map { TimeToLive(milliseconds: $0) } ?? Coordination.Lease.unlimitedGrace
         try await copy { attempt, feed in
-            try await attempt.switchOver(feed, leaseGrace: TimeToLive(milliseconds: leaseGraceMilliseconds))
+            try await attempt.switchOver(feed, leaseGrace: grace)
         }
     }
 

@@ -311,6 +311,16 @@ import Testing
         #expect(due == [false, isRenewed, isRenewed, true])
     }
 
+    @Test("without a limit, a lease expires only after a renewal or the end of the recovery", arguments: [false, true])
+    mutating func unlimitedGrace(isRenewed: Bool) {
+        apply(.raiseFeatureLevel(Command.featureLevel))
+        migrate(graceSeconds: .max)
+        #expect(state.leases.waitingForEtcd == 1 && state.leasesDue(by: 1_000_000 * 1_000_000_000).isEmpty)
+        apply(isRenewed ? .renewLeases([lease.id]) : .registry(.deadline(.finishRecovery), nil), atSecond: 1_000_000)
+        let due = ([1_000_001, 1_000_003] as [UInt64]).map { !state.leasesDue(by: $0 * 1_000_000_000).isEmpty }
+        #expect(due == [false, true] && state.leases.waitingForEtcd == 0)
+    }
+
     @Test("ranges of the comparison have a bounded size, and cover every key")
     func digests() {
         var keys = KeyspaceImport(compacted: .nothingCompacted)

@@ -459,3 +459,26 @@ def test_takeover_waits_for_a_holder_from_etcd(lab: Lab) -> None:
     imported = Shell(lab.cluster(1).restore("etcd.db", "--keep-revisions").start()[0])
     imported.wait_for_history()
     take_over("imported", imported.member)
+
+
+def test_leases_from_etcd_wait_until_it_is_stopped(lab: Lab) -> None:
+    etcd, sh = Shell(lab.member(server=programs.etcd_3_5()).start()), Shell(lab.member().start())
+    sh.wait_for_history()
+    etcd.start("holder", "holdfast lock L --ttl 5 -- sh -c 'echo held; sleep 600'").wait_for_output("held")
+    etcd.member.call("lease/grant", ID=7, TTL=600)
+    output = sh(f"holdfast migrate --from {etcd.member.endpoint} --to {sh.member.endpoint}")
+    expect("it names the last step", "`holdfast recovery finish`" in output)
+
+    def remaining() -> int:
+        return int(sh.member.call("lease/timetolive", ID=7)["TTL"])
+
+    expect("a lease has no deadline", remaining() > 100 * 365 * 86_400)
+    sh.member.kill()
+    sh.member.start()
+    expect("check warns, also after a restart", "2 leases from the migration" in sh("! holdfast check"))
+    sh.fails("holdfast lock L --wait 0s -- true", "held", 75)
+    etcd.member.kill()
+    sh("holdfast recovery finish")
+    expect("a lease has its TTL again", 0 < remaining() <= 600)
+    expect("the lock passes on", sh("holdfast lock L -- echo ran"), "ran")
+    expect("the warning is gone", "migration" in sh("holdfast check || true"), False)

@@ -82,6 +82,8 @@ public struct LockListing: DescribedMessage {
     public var deadlocks: [String] = []
     /// How long locks, elections, partitions and items still wait after a restore or a takeover.
     public var recoveryMilliseconds: UInt64 = 0
+    /// How many leases from a migration do not expire, because etcd may still renew them.
+    public var leasesWaitingForEtcd: UInt64 = 0
 
     public init() {}
 
@@ -90,6 +92,7 @@ public struct LockListing: DescribedMessage {
         .header(\.header), .messages(2, "locks", \.locks), .bytes(3, "next", \.next),
         .bool(4, "incomplete", \.incomplete), .strings(5, "deadlocks", \.deadlocks),
         .uint64(6, "recovery_milliseconds", \.recoveryMilliseconds),
+        .uint64(7, "leases_waiting_for_etcd", \.leasesWaitingForEtcd),
     ]
 }
 

@@ -66,8 +66,8 @@ struct CheckCommand: CheckingCommand {
                 }
                 // Only Holdfast has an overview of its own, and can list locks and queues. A mirror lists none.
                 guard overview.header != nil, Advice.mirrorState(among: overview.members).isEmpty else { return }
-                let notes = await notesOnLocks(client) + notesOnQueues(client, context)
-                overview.findings += notes.map { Finding(.ok, $0) }
+                overview.findings += await findingsOnLocks(client)
+                overview.findings += await notesOnQueues(client, context).map { Finding(.ok, $0) }
             }
         }
         if let mirror { overview.findings += try await findings(onMirror: mirror, of: overview, context) }
@@ -110,14 +110,16 @@ struct CheckCommand: CheckingCommand {
         )
     }
 
-    private func notesOnLocks(_ client: HoldfastClient) async -> [String] {
+    private func findingsOnLocks(_ client: HoldfastClient) async -> [Finding] {
         var request = InspectRequest()
         request.linearizable = true
         do throws(HoldfastError) {
-            let wait = try await client.ask(.inspectLocks, request).recoveryMilliseconds
-            return wait > 0 ? [RecoveryCommands.waiting(for: wait)] : []
+            let listing: LockListing = try await client.ask(.inspectLocks, request)
+            let (wait, leases) = (listing.recoveryMilliseconds, Int(clamping: listing.leasesWaitingForEtcd))
+            return (wait > 0 ? [Finding(.ok, RecoveryCommands.waiting(for: wait))] : [])
+                + (leases > 0 ? [Finding(.warning, RecoveryCommands.waitingForEtcd(leases: leases))] : [])
         } catch {
-            return error.kind == .permissionDenied ? [] : ["the locks cannot be listed: \(error)"]
+            return error.kind == .permissionDenied ? [] : [Finding(.ok, "the locks cannot be listed: \(error)")]
         }
     }
 

@@ -10,7 +10,8 @@ struct MigrateCommand: TwoClusterCommand {
     private static let aborts = Flag("abort", "drop the copy of an unfinished migration; etcd stays in use")
     private static let leaseGrace = Flag(
         "lease-grace", .timeLimit,
-        "extra time for leases until their first renewal in the new cluster; stop etcd within it (default: 5m)")
+        "let the leases of etcd expire after this extra time; you must stop etcd within it (default: they wait for `recovery finish`)"
+    )
     private static let dropsRegistries = Flag(
         "drop-registries",
         "if etcd was restored from a backup of Holdfast: leave out the topics, unique names and other data of that backup that etcd does not serve"
@@ -22,6 +23,8 @@ struct MigrateCommand: TwoClusterCommand {
             Copies the data of etcd, and follows its changes with the same revisions. Then it stops the writes of etcd with a CORRUPT alarm, compares all keys, and opens the new
             cluster to clients. etcd keeps the alarm; if a step fails, the command clears it. An interrupted migration continues when you run the command again.
 
+            etcd renews leases for as long as it runs. So stop it afterwards, and then run `holdfast recovery finish`, which lets its leases expire in the new cluster.
+
             The flags for TLS and users apply to etcd; those that begin with --dest- apply to the new cluster. With authentication, both users need the role root.
             """,
         flags: [from, to, followsOnly, aborts, leaseGrace, dropsRegistries] + DestinationCluster.flags,
@@ -32,7 +35,7 @@ struct MigrateCommand: TwoClusterCommand {
     ) { line throws(UsageError) in try MigrateCommand(line) }
 
     private enum Goal {
-        case move(leaseGrace: Duration)
+        case move(leaseGrace: Duration?)
         case follow
         case abort
     }
@@ -51,7 +54,7 @@ struct MigrateCommand: TwoClusterCommand {
         let isSecure = try line.value(of: ClientOptions.isPlain) == false
         sourceEndpoints = try line.value(of: Self.from)?.map { isSecure && !$0.contains("://") ? "https://\($0)" : $0 }
         dropsRegistries = try line.has(Self.dropsRegistries)
-        let grace = try line.value(of: Self.leaseGrace) ?? .seconds(300)
+        let grace = try line.value(of: Self.leaseGrace)
         goal = try line.has(Self.aborts) ? .abort : line.has(Self.followsOnly) ? .follow : .move(leaseGrace: grace)
     }
 
@@ -98,7 +101,8 @@ struct MigrateCommand: TwoClusterCommand {
 
     private func run(_ migrator: Migrator, _ context: CommandContext) async throws {
         switch goal {
-        case .move(let grace): try await migrator.move(leaseGraceMilliseconds: UInt64(grace / .milliseconds(1)))
+        case .move(let grace):
+            try await migrator.move(leaseGraceMilliseconds: grace.map { UInt64($0 / .milliseconds(1)) })
         case .follow: try await migrator.follow(every: .milliseconds(100))
         case .abort:
             try await migrator.abort()

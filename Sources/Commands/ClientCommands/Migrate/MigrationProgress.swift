@@ -16,6 +16,7 @@ final class MigrationProgress: Sendable {
     }
 
     private static let again = "Run the command again to continue, or with --abort to give up."
+    private static let finishing = "Stop etcd, and then run `holdfast recovery finish` in the new cluster"
 
     private let context: CommandContext
     private let leaseGrace: Duration?
@@ -75,14 +76,22 @@ final class MigrationProgress: Sendable {
     }
 
     private func lines(of summary: MigrationSummary, pause: Duration?) -> [String] {
-        guard let counts = summary.counts, let pause, let leaseGrace else {
-            return ["The migration was already finished, at revision \(summary.revision.number). Stop etcd."]
+        guard let counts = summary.counts, let pause else {
+            return ["The migration was already finished, at revision \(summary.revision.number). \(Self.finishing)."]
         }
+        let advice =
+            if let leaseGrace {
+                "Stop etcd within \(leaseGrace.components.seconds) s: it rejects writes, but still serves old values and renews leases, so after that time a lock can get a second holder."
+            } else if counts.leases > 0 {
+                "\(Self.finishing). Until then the leases of etcd do not expire, because it still renews them."
+            } else {
+                "Stop etcd: it rejects writes, but still serves old values."
+            }
         return [
             "Migrated \(CountText.text(counts.keys, "key")), \(CountText.text(counts.leases, "lease")) and "
                 + "\(CountText.text(counts.users, "user")) at revision \(summary.revision.number). "
                 + "Writes were stopped for \(Int(pause / .milliseconds(1))) ms.",
-            "The new cluster is open. Stop etcd within \(leaseGrace.components.seconds) s: it rejects writes, but still serves old values and renews leases, so after that time a lock can get a second holder.",
+            "The new cluster is open. \(advice)",
         ]
     }
 }

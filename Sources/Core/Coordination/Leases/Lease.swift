@@ -22,6 +22,13 @@ public struct Lease: Hashable, Sendable {
     /// Cluster time of the grant or of the last renewal.
     public var renewedAt: UInt64 { deadline - min(deadline, timeToLive.nanoseconds) }
 
+    /// The grace period with which a lease from etcd waits for its first renewal, or for `recovery finish`. Cluster
+    /// time never gets this far.
+    public static var unlimitedGrace: TimeToLive { TimeToLive(milliseconds: TimeToLive.millisecondsMax) }
+
+    /// Whether the lease is in the ``unlimitedGrace``, because etcd may still renew it.
+    public var waitsForEtcd: Bool { renewedAt >= Self.unlimitedGrace.nanoseconds }
+
     static func deadline(_ timeToLive: TimeToLive, from stamp: UInt64) -> UInt64 {
         let (sum, overflow) = stamp.addingReportingOverflow(timeToLive.nanoseconds)
         return overflow ? .max : sum

@@ -13,6 +13,8 @@ public struct LeaseTable: Sendable {
     /// Empty until the first grant.
     public private(set) var shards: [[LeaseID: Lease]] = []
     public private(set) var count = 0
+    /// The number of leases with ``Lease/waitsForEtcd``.
+    public private(set) var waitingForEtcd = 0
     /// The number of leases that were ever granted.
     public private(set) var grants: UInt64 = 0
     public internal(set) var counts = LeaseCounts()
@@ -110,6 +112,7 @@ public struct LeaseTable: Sendable {
         if shards.isEmpty { shards = Array(repeating: [:], count: Self.shardCount) }
         shards[Self.shard(of: id)][id] = lease
         count += 1
+        if lease.waitsForEtcd { waitingForEtcd += 1 }
         wheel.add(LeaseGrant(id, generation: lease.generation), at: lease.deadline)
     }
 
@@ -128,7 +131,7 @@ public struct LeaseTable: Sendable {
         if deadline < lease.deadline, !lease.isDeferred {
             wheel.add(LeaseGrant(id, generation: lease.generation), at: deadline)
         }
-        lease.deadline = deadline
+        setDeadline(of: &lease, to: deadline)
         lease.isDeferred = false
         shards[Self.shard(of: id)][id] = lease
         counts.renewed &+= 1
@@ -138,9 +141,26 @@ public struct LeaseTable: Sendable {
     /// Extends a lease until `deadline`, unless it was extended before and has not been renewed since.
     mutating func `defer`(_ grant: LeaseGrant, until deadline: UInt64) {
         guard var lease = self[grant.lease], lease.generation == grant.generation, !lease.isDeferred else { return }
-        lease.deadline = max(lease.deadline, deadline)
+        setDeadline(of: &lease, to: max(lease.deadline, deadline))
         lease.isDeferred = true
         shards[Self.shard(of: grant.lease)][grant.lease] = lease
+    }
+
+    /// Gives each lease with ``Lease/waitsForEtcd`` its full TTL from `stamp`, because etcd may have renewed it until then.
+    mutating func stopWaitingForEtcd(at stamp: UInt64) {
+        guard waitingForEtcd > 0 else { return }
+        for (id, var lease) in byDeadline where lease.waitsForEtcd {
+            setDeadline(of: &lease, to: Lease.deadline(lease.timeToLive, from: stamp))
+            shards[Self.shard(of: id)][id] = lease
+            wheel.add(LeaseGrant(id, generation: lease.generation), at: lease.deadline)
+        }
+    }
+
+    @inline(__always)
+    private mutating func setDeadline(of lease: inout Lease, to deadline: UInt64) {
+        if lease.waitsForEtcd { waitingForEtcd -= 1 }
+        lease.deadline = deadline
+        if lease.waitsForEtcd { waitingForEtcd += 1 }
     }
 
     mutating func markBroken(_ id: LeaseID) {
@@ -158,6 +178,7 @@ public struct LeaseTable: Sendable {
         guard !shards.isEmpty, let lease = shards[Self.shard(of: id)].removeValue(forKey: id) else { return }
         if lease.endsWithKeys { ending.append(KeyLease(id, lease.timeToLive, deadline: lease.deadline)) }
         count -= 1
+        if lease.waitsForEtcd { waitingForEtcd -= 1 }
         attached.remove(id)
         ended += 1
         guard ended > count + Self.endedKept else { return }

@@ -22,6 +22,7 @@ public enum MigrationStep: Hashable, Sendable {
     /// Adds the next bytes of the encoded ``MigrationTables``.
     case tables([UInt8])
     /// Makes the copy the store of the cluster, if it ends at this revision. Leases get the grace period on top of their TTL, until they are renewed.
+    /// See also ``Lease/unlimitedGrace``.
     case finish(at: Revision, leaseGrace: TimeToLive)
     /// Drops the copy. The cluster is empty and serves clients again.
     case abort

@@ -61,7 +61,7 @@ extension CoordinationState {
         {
             return forget(finish(.rejected(rejection), at: place, about: payload))
         }
-        if case .done = decision { prepare(for: command) }
+        if case .done = decision { prepare(for: command, at: place) }
         switch decision {
         case .rejected(let rejection): return finish(.rejected(rejection), at: place, about: payload)
         case .done([], let result) where transaction == nil:
@@ -79,7 +79,7 @@ extension CoordinationState {
     }
 
     /// Makes the changes of an accepted command that are not changes of keys.
-    private mutating func prepare(for command: RegistryCommand) {
+    private mutating func prepare(for command: RegistryCommand, at place: Place) {
         switch command {
         case .hold(let hold):
             guard let (lease, delay) = hold.entering else { return }
@@ -91,6 +91,7 @@ extension CoordinationState {
             default: break
             }
         case .deadline(.due(let deadline)): deadlines.add(deadline, at: 0)
+        case .deadline(.finishRecovery): leases.stopWaitingForEtcd(at: time(at: place))
         case .key, .fence, .topic, .unique, .deadline: break
         }
     }

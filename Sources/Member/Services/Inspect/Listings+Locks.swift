@@ -13,6 +13,7 @@ extension Listings {
         var listing = LockListing()
         listing.header = header
         listing.recoveryMilliseconds = state.locks.recoveryMilliseconds
+        listing.leasesWaitingForEtcd = UInt64(state.leases.waitingForEtcd)
         let fenced = fencedNames(request)
         let etcd = (request.exact ? [request.name] : etcdLockNames(request)).filter { name in
             name.starts(with: request.name) && !request.hides(name) && !KeyRange.precedes(name + [0], request.from)

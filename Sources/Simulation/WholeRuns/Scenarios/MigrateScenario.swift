@@ -61,8 +61,13 @@ struct MigrateScenario {
             }
             done = try await move(grace: grace)
         }
+        if grace == nil {
+            let waiting = try await destination.connected { try await $0.lease(lease).remaining }
+            commands.require(waiting > .seconds(1_000_000_000), "a lease can expire while etcd renews it", done)
+            try await commands.expect(0, "recovery finish", destination.configuration().flags())
+        }
         let remaining = try await destination.connected { try await $0.lease(lease).remaining }
-        let full = Duration.seconds(1_000 + (grace ?? 300))
+        let full = Duration.seconds(1_000 + (grace ?? 0))
         commands.require((full - .seconds(45)...full).contains(remaining), "a lease has \(remaining) of \(full)", done)
         try await runAfterSwitch()
     }
@@ -115,7 +120,7 @@ struct MigrateScenario {
         let summary =
             "Migrated \(count(keys.count, "key")), \(count(leases.count, "lease")) and \(source.user == nil ? "0 users" : "1 user") at revision \(source.revision)."
         commands.require(result.output.hasPrefix(summary), "`migrate` must print `\(summary)`", result)
-        commands.require(result.number(after: "within ") == Int64(grace ?? 300), "wrong time to stop etcd", result)
+        commands.require(result.number(after: "within ") == grace.map { Int64($0) }, "wrong time to stop etcd", result)
         commands.require(
             new.keys.list(.all, at: new.keys.last) == keys && new.leases(at: new.now) == leases,
             "the new cluster must have the keys and leases of the old one", result)

@@ -102,6 +102,11 @@ struct LeaseModel {
             guard case .put(_, let id, let timeToLive) = command.action else { break }
             grant(id, timeToLive, at: index)
             held[id]?.endsWithKeys = true
+        case .registry(.deadline(.finishRecovery), _) where outcome.registryOutput != nil:
+            for (id, var lease) in held where lease.renewedAt >= Lease.unlimitedGrace.nanoseconds {
+                (lease.deadline, lease.renewedAt) = (time + lease.milliseconds * 1_000_000, time)
+                held[id] = lease
+            }
         default: break
         }
         follow(outcome.changes, at: index)
