@@ -3,7 +3,7 @@ internal import EtcdAPI
 internal import Holdfast
 internal import MVCC
 
-/// The longest TTL of the locks and elections that a mirror has copied from etcd, which does not record that number.
+/// The longest TTL of the locks, elections and queue items that a mirror has copied from etcd, which does not record that number.
 struct EtcdHolds {
     private static let callsAtOnce = 64
     private static let knownMax = 100_000
@@ -16,7 +16,7 @@ struct EtcdHolds {
     mutating func note(_ versions: [StoredVersion], of source: HoldfastClient) async throws {
         var holds: [[UInt8]: Int64] = [:]
         for keyValue in versions.map(\.keyValue) {
-            let isHold = EtcdLockQueue(key: keyValue.key, of: keyValue.lease) != nil
+            let isHold = CoordinationState.mayBeHold(inEtcd: keyValue)
             holds[keyValue.key] = isHold ? keyValue.lease.rawValue : nil
         }
         let leases = Set(holds.values).subtracting(known).sorted()

@@ -482,3 +482,15 @@ def test_leases_from_etcd_wait_until_it_is_stopped(lab: Lab) -> None:
     expect("a lease has its TTL again", 0 < remaining() <= 600)
     expect("the lock passes on", sh("holdfast lock L -- echo ran"), "ran")
     expect("the warning is gone", "migration" in sh("holdfast check || true"), False)
+
+
+def test_takeover_waits_for_a_worker_from_etcd(lab: Lab) -> None:
+    sh, second = Shell(lab.member(server=programs.etcd_3_5()).start()), Shell(lab.member().start())
+    sh("holdfast queue put q item")
+    sh.start("worker", "holdfast queue work q --ttl 3600 -- sh -c 'echo taken; sleep 600'").wait_for_output("taken")
+    second.wait_for_history()
+    mirror = sh.start("mirror", f"holdfast mirror start --from {sh.member.endpoint} --to {second.member.endpoint}")
+    mirror.wait_for_output("and following")
+    mirror.stop()
+    output = sh(f"holdfast mirror takeover --force --to {second.member.endpoint} 2>&1")
+    expect("it waits for the TTL", [int(wait) > 3000 for wait in re.findall(r"wait for (\d+) s", output)], [True])

@@ -3,7 +3,7 @@
 #endif
 
 internal import Bytes
-internal import MVCC
+public import MVCC
 
 /// A *hold* is something that only one client may work on at a time: a lock, a won election, a partition or an item of
 /// a queue.
@@ -71,6 +71,13 @@ extension CoordinationState {
         // An item that waits for its next attempt has no worker.
         let isOfItem = QueueKey.marksTaken(key, in: view) && view.get(key)?.value != Array("retry".utf8)
         return isOfItem || EtcdLockQueue.isEntry(key, of: lease) ? 0 : nil
+    }
+
+    /// Whether a key of etcd may stand for a hold. It judges by this key alone, so it counts a mark without its item.
+    public static func mayBeHold(inEtcd keyValue: KeyValue) -> Bool {
+        guard keyValue.lease != .none else { return false }
+        return EtcdLockQueue(key: keyValue.key, of: keyValue.lease) != nil
+            || QueueKey.item(of: keyValue.key, .taken) != nil && keyValue.value != Array("retry".utf8)
     }
 
     /// Applies ``Command/breakLease(_:)``.
