@@ -47,6 +47,8 @@ extension CallCheck {
         case "unavailable", "timed out":
             return isOutageJustified(code)
                 || window.revisions.contains { history.keys[Recovery.key, at: $0] != nil } && isBusyInLog
+                // A sequence waits for a clock that has gone back.
+                || call.method == .uniqueAllocate && isBusyInLog
         case "exhausted", "LIMIT": return isInLog || isLimitJustified(error, history)
         case "denied": return (try? isDenialJustified(history)) == true
         case "STALE_TOKEN", "NOT_FOUND", "OFFSET_GONE":

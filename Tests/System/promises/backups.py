@@ -1,5 +1,6 @@
 """Scheduled backups whose disk or folder does not fit the cluster."""
 
+import contextlib
 import json
 import re
 import shutil
@@ -7,7 +8,7 @@ from pathlib import Path
 
 from shell import Shell
 
-from harness import Lab, expect, skip, wait_until
+from harness import Lab, Rejected, expect, skip, wait_until
 
 
 def put_and_wait(sh: Shell, value: str, known: str = "") -> tuple[int, str]:
@@ -173,3 +174,18 @@ def test_latest_moment_after_a_recovery(lab: Lab) -> None:
     put_and_wait(sh, "after a loss")
     member.stop()
     sh.fails("holdfast snapshot restore backups --single-member --data-dir x", "several clusters")
+
+
+def test_fast_sequence_and_a_second_restore(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    sh("holdfast unique allocate s; holdfast snapshot save backup.db")
+    first = Shell(lab.cluster(1).restore("backup.db").start()[0])
+    first.wait_for_history()
+    highest = int(first("holdfast unique allocate s"))
+    for count in [1_000_000, 50_000_000, 10**12]:
+        with contextlib.suppress(Rejected):
+            highest = int(first.member.call("/holdfast/v1/unique/allocate", sequence="s", count=count)["first"]) + count
+    first.member.kill()
+    second = Shell(lab.cluster(1).restore("backup.db").start()[0])
+    expect("no number is repeated", int(second("holdfast unique allocate s")) > highest)

@@ -49,6 +49,8 @@ public enum Feature: CaseIterable, Sendable {
     /// Logins and request IDs end when their user is deleted, and certificates can be revoked: `AccessRecord`. The
     /// audit log records changes of access, and a mirror uses the users of its first site at once.
     case accessRecord
+    /// A sequence does not overtake the microseconds since 1970, at which the next history begins.
+    case timedSequences
 
     /// The feature level that introduced it. It never changes after a release.
     @inlinable
@@ -57,7 +59,7 @@ public enum Feature: CaseIterable, Sendable {
         case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
             .keyCommands, .requestIDsByText, .longMarks, .revisionTimes, .erasure,
             .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion, .idleFollowers,
-            .newCopyBesideOld, .defaultRetention, .accessRecord:
+            .newCopyBesideOld, .defaultRetention, .accessRecord, .timedSequences:
             7
         }
     }

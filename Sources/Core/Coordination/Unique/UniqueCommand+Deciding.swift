@@ -87,9 +87,26 @@ extension UniqueCommand {
         guard !isOver, next <= UInt64(Int64.max) else {
             return .rejected(RegistryError(.limit, "the sequence has not so many left", current: Int64(last)))
         }
+        if let rejection = rejection(ofAdvancing: last, to: next, in: registry) { return .rejected(rejection) }
         var value: [UInt8] = []
         value.appendBigEndian(next)
         return .done([.put(PutOperation(key: key, value: value))], .unique(.allocated(last + 1)))
+    }
+
+    /// Keeps a sequence behind the microseconds since 1970. A later history continues there, whichever backup it has.
+    private static func rejection(ofAdvancing last: UInt64, to next: UInt64, in registry: RegistryView)
+        -> RegistryError?
+    {
+        guard registry.allows(.timedSequences), let nanoseconds = registry.timeOfDay else { return nil }
+        // No history begins within a millisecond of the last write of another one.
+        let highest = nanoseconds / 1_000 + 1_000
+        let inOneMinute = highest + 60_000_000
+        // A sequence can be further ahead because of a wrong clock or an earlier release. It must not stop for that long.
+        guard next > highest, last <= inOneMinute else { return nil }
+        let rule = "a sequence must stay below the microseconds since 1970, or a restore could repeat its numbers"
+        return next <= inOneMinute
+            ? RegistryError(.busy, "\(rule); retry in a moment")
+            : RegistryError(.limit, "\(rule); ask for fewer numbers", current: Int64(last))
     }
 
     /// The last allocated number of a sequence.
