@@ -362,8 +362,11 @@ def test_spellings_of_a_request_id(lab: Lab) -> None:
 def test_request_id_of_a_key_that_resembles_an_item(lab: Lab) -> None:
     sh = Shell(lab.member().start())
     sh.wait_for_history()
-    sh(f"holdfast put c/t0{'a' * 31} 1 --request-id once")
-    sh.fails(f"holdfast put c/t1{'0' * 31} 1 --request-id once", "other contents")
+    sh(line := f"holdfast put c/t18{'a' * 30} 1 --request-id once")
+    sh(line)
+    sh.fails(f"holdfast put c/t18{'b' * 30} 1 --request-id once", "other contents")
+    sh("for _ in 1 2; do holdfast queue put q 1 --request-id item; done")
+    expect("an item is added once", len(sh("holdfast get q/ --prefix --keys-only").split()), 1)
 
 
 def test_outcome_of_printed_ids(lab: Lab) -> None:

@@ -110,6 +110,7 @@ extension HoldfastClient {
         func send(as text: String) async throws(HoldfastError) -> CallResponse {
             var request = request
             request.namedID = text
+            if Self.addsFreshItems { request.fields.append((NewItems.field, "1")) }
             return try await performAtRate(request)
         }
         if id.canOmitExpiry, id.hasValidName, !id.isTooOld {

@@ -156,6 +156,11 @@ class Enqueue(Put):
         return str(self.key).rpartition("/")[2]
 
 
+def new_item_headers(operations: Iterable[object]) -> list[str]:
+    """Tells the member that a retry of these operations has other IDs of items."""
+    return ["Holdfast-New-Items: 1"] if any(isinstance(operation, Enqueue) for operation in operations) else []
+
+
 @dataclass(frozen=True)
 class Delete:
     key: Bytes
@@ -399,7 +404,7 @@ class Keys(Sessions):
         both = [operation._message() for operation in [*then, *otherwise]]
         compare = [condition._message for condition in when]
         request = {"compare": compare, "success": both[: len(then)], "failure": both[len(then) :]}
-        headers = [(await self._cursor_of(when)).header]
+        headers = [(await self._cursor_of(when)).header, *new_item_headers([*then, *otherwise])]
         response = await self._write("/v3/kv/txn", request, headers=headers, request_id=request_id)
         cursor = Cursor().after(response)
         ranges = [part["response_range"] for part in response.get("responses", []) if "response_range" in part]

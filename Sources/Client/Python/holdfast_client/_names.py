@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from . import _wire
 from ._cursors import Cursor
-from ._keys import Delete, Keys, Put
+from ._keys import Delete, Keys, Put, new_item_headers
 from ._wire import JSON, Bytes
 from .errors import Conflict, NotFound, Taken
 
@@ -90,13 +90,15 @@ class Names(Keys):
 
         Raises Taken, which lists the names that other owners have.
         """
-        names, terms = list(names), {"action": "CLAIM", "owner": owner, **_terms(ttl, metadata)}
+        names, writes = list(names), list(writes)
+        terms = {"action": "CLAIM", "owner": owner, **_terms(ttl, metadata)}
         request = {
             "changes": [{"namespace": namespace, "value": name, **terms} for namespace, name in names],
             "transaction": _wire.transaction(write._encoded() for write in writes),
         }
         try:
-            response = await self._write(f"{_UNIQUE}/change", request, request_id=request_id)
+            headers = new_item_headers(writes)
+            response = await self._write(f"{_UNIQUE}/change", request, headers=headers, request_id=request_id)
         except Conflict as error:
             if error.code != "TAKEN":
                 raise

@@ -13,7 +13,7 @@ from ._calls import Call
 from ._cluster import log
 from ._entries import LOCKS
 from ._holds import RESTARTING, Hold, Session, check_of, process_label
-from ._keys import Delete, Enqueue, Put
+from ._keys import Delete, Enqueue, Put, new_item_headers
 from ._locks import _WATCH_DELAY, Locks
 from ._runtime import Backoff, cancellations
 from ._stop import POLL_SECONDS, Stop, ends_in_order, is_stopped
@@ -287,7 +287,9 @@ class _Worker:
 class Queues(Locks):
     async def enqueue(self, queue: str, value: Bytes, *, request_id: str | None = None) -> None:
         """Adds an item to a queue. With other writes use `Enqueue`."""
-        await self.put(Enqueue(queue, value).key, value, request_id=request_id)
+        item = Enqueue(queue, value)
+        request = item._message()["request_put"]
+        await self._write("/v3/kv/put", request, headers=new_item_headers([item]), request_id=request_id)
 
     async def work(
         self,

@@ -86,7 +86,7 @@ extension HeaderList {
                     equals("holdfast-request-id") || equals("holdfast-failover") || equals("holdfast-fence")
                     || equals("holdfast-min-revision") || equals("holdfast-read-set") || equals("holdfast-learner-read")
                     || equals("holdfast-lease-ttl-milliseconds") || equals("holdfast-partition-member")
-                    || equals("holdfast-ignore-alarm") || equals("holdfast-rescue")
+                    || equals("holdfast-ignore-alarm") || equals("holdfast-rescue") || equals("holdfast-new-items")
                 return isKnown ? nil : String(decoding: name.prefix(80), as: UTF8.self)
             }
             if let unknown { return unknown }

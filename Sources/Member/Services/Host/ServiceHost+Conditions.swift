@@ -31,11 +31,13 @@ extension ServiceHost {
         conditions.digest = digest(of: content(), command, id, call)
     }
 
-    /// The digest that binds a request ID to its contents. It leaves out the IDs of new queue items, because a client
-    /// generates new ones each time that it sends a write.
+    private static let newItemsField = Array(NewItems.field.utf8)
+
+    /// The digest that binds a request ID to its contents. If the first write has said that it adds queue items, the
+    /// digest leaves out their IDs, because a client generates new ones each time that it sends the write.
     ///
-    /// A request ID with an expiry may also go to a member of 0.3.0, whose digest includes them. So they are included
-    /// for such an ID, unless the first write had no expiry.
+    /// A request ID with an expiry may also go to a member of 0.3.0, whose digest includes them. So a first write with
+    /// such an ID includes them too.
     private func digest(of content: [UInt8], _ command: Command, _ id: ClientRequestID, _ call: Call) -> UInt64 {
         func digest(_ bytes: [UInt8]) -> UInt64 {
             var hash = StableHash()
@@ -50,7 +52,8 @@ extension ServiceHost {
         #endif
         let (bare, user) = (digest(content.blanking(items)), (try? user(of: call)) ?? UserName(""))
         let stored = node.state.storedID(for: id, of: user, at: node.state.time)
-        let isBare = expiry == nil || node.state.operations.digest(of: stored, of: user, at: node.state.time) == bare
+        let addsItems = expiry == nil && call.number(of: Self.newItemsField) == 1
+        let isBare = addsItems || node.state.operations.digest(of: stored, of: user, at: node.state.time) == bare
         return isBare ? bare : digest(content)
     }
 

@@ -3,7 +3,7 @@ internal import EtcdAPI
 internal import MVCC
 
 extension Command {
-    /// The IDs of the items that the command adds to queues, in any branch. Clients generate IDs only in
+    /// The IDs of the items, in any branch, if the client says that the command adds some to queues. Clients generate IDs only in
     /// `QueueLayout.newRange`, so any other key is the same in a retry.
     var newItemIDs: Set<[UInt8]> {
         let new = ItemIDs(start: QueueLayout.newRange.start, end: QueueLayout.newRange.end)
