@@ -189,3 +189,13 @@ def test_fast_sequence_and_a_second_restore(lab: Lab) -> None:
     first.member.kill()
     second = Shell(lab.cluster(1).restore("backup.db").start()[0])
     expect("no number is repeated", int(second("holdfast unique allocate s")) > highest)
+
+
+def test_undo_reports_a_key_that_has_got_a_ttl(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    sh.wait_for_history()
+    sh("holdfast put c/kept 1 --ttl 1h")
+    before = sh.member.put("c/key", "1")
+    sh("holdfast put c/key 1 --ttl 1h")
+    key, summary = sh(f"holdfast undo c/ --to-revision {before}").splitlines()
+    expect("it is not the same", (key.split(), summary.split(": ")[1]), (["leased", "c/key"], "1 leased, 1 same"))

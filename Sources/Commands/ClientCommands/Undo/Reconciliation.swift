@@ -65,7 +65,8 @@ struct Reconciliation: Sendable {
         let planned: ExportedKeys.OpenFile?
         do {
             let actual = ClusterRange(scope.ranges, at: seen, of: client)
-            try await RangeComparison().run(expected: source.keys, actual: actual) { differences, counts in
+            let comparison = RangeComparison { $0.value == $1.value && $0.lease == $1.lease }
+            try await comparison.run(expected: source.keys, actual: actual) { differences, counts in
                 let kinds = differences.map { ($0, Self.kind(of: $0)) }
                 report.compared = counts
                 try report.add(kinds.filter { !writes || !isPlanned($1) })

@@ -15,6 +15,9 @@ struct UndoScenario {
         case revision, time, file, directoryByRevision, directoryByTime, export
     }
 
+    /// A mistake gives this key a lease, and keeps its value.
+    private static let leasedByMistake: Key = "k/leased"
+
     private let commands: CommandRunner
     private let identity: AgeIdentity?
     private let site: SpareSite
@@ -45,6 +48,7 @@ struct UndoScenario {
             for _ in 0..<24 { try await client.put(drawKey(), drawValue()) }
             let lease = try await client.grantLease(timeToLive: .seconds(3_600)).id
             for _ in 0..<2 { try await client.put(drawKey(), drawValue(), lease: lease) }
+            try await client.put(Self.leasedByMistake, "")
             return lease
         }
         let former = site.revision
@@ -53,6 +57,7 @@ struct UndoScenario {
             try await client.delete(.prefix(commands.pick(["k/", "k/1", ""])))
             for _ in 0..<12 { try await change(client) }
             try await client.put(drawKey(), drawValue(), lease: lease)
+            try await client.put(Self.leasedByMistake, "", lease: lease)
         }
         try await waitForArchive(of: source)
         if commands.happens(oneIn: 3) { try await commands.prepare(.restart, at: site)() }
@@ -195,7 +200,7 @@ struct UndoScenario {
         let (then, now) = (keys(at: former).filter { keepsLeases || $0.value.lease == .none }, keys(at: seen))
         var (plan, words) = ([[UInt8]: [UInt8]?](), [String]())
         for key in Set(then.keys).union(now.keys).sorted(by: MVCC.KeyRange.precedes)
-        where then[key]?.value != now[key]?.value {
+        where then[key]?.value != now[key]?.value || then[key]?.lease != now[key]?.lease {
             let isLeased = [then[key], now[key]].contains { $0?.lease ?? .none != .none }
             words.append(isLeased ? "leased" : now[key] == nil ? "missing" : then[key] == nil ? "extra" : "changed")
             if !isLeased, then[key] != nil || line.contains("--delete-extra") { plan[key] = .some(then[key]?.value) }
