@@ -167,6 +167,41 @@ def test_stopped_subscriber_commits(lab: Lab) -> None:
     expect("the position", f"c: next offset {int(subscriber.output().split()[-1]) + 1}," in sh("holdfast topic info t"))
 
 
+def test_subscribers_of_one_consumer_take_turns(lab: Lab) -> None:
+    sh, line = start(lab), "holdfast topic subscribe t --consumer c --user app:pw"
+    sh.add_user("app", "readwrite --consume t")
+    first = sh.start("first", line)
+    sh.until("holdfast topic info t | grep 'c: next offset 5'")
+    second = sh.start("second", line)
+    second.wait_for_output("waiting for the lock")
+    sh("holdfast topic publish t early")
+    first.wait_for_output("early")
+    first.stop()
+    sh("holdfast topic publish t late")
+    second.wait_for_output("late")
+    expect("each message is printed once", "early" in second.output(), False)
+    second.stop()
+    sh.member.log_in("root", "pw")
+    commit = sh.member.call("/holdfast/v1/topics/commit", topic="t", consumer="c", offset=7)
+    expect("a program without a lock can continue", commit["offset"], "7")
+
+
+def test_subscriber_that_has_lost_its_lock(lab: Lab) -> None:
+    sh, line = start(lab), "holdfast topic subscribe t --at-most-once --consumer c"
+    first = sh.start("first", line)
+    first.wait_for_output("4\n")
+    sh("holdfast lease revoke --now $(holdfast lease list | tail -1)")
+    sh.until("holdfast lock --list holdfast/ | grep consumers/t/c")
+    sh("holdfast topic publish t alone")
+    first.wait_for_output("alone")
+    expect("it continues where it was", first.output().splitlines().count("4"), 1)
+    first.send_signal(SIGSTOP)
+    sh("holdfast topic publish t other")
+    expect("the next reader waits for the lease", sh(f"{line} --no-follow"), "other")
+    first.send_signal(SIGCONT)
+    expect("the former reader ends", (first.exit_code(), "other" in first.output().splitlines()), (1, False))
+
+
 def test_partition_passes_deleted_messages_of_others(lab: Lab) -> None:
     sh = start(lab)
     for number in range(2):

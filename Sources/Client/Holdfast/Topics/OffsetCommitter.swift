@@ -32,6 +32,7 @@ package final class OffsetCommitter: Sendable {
         var committed: Int64 = 0
         var endsAtReset = false
         var reader: MessageReader?
+        var lock: ConsumerLock?
         /// What was skipped since the last commit became due.
         var skipped: (messages: Int, bytes: Int, since: HoldfastClock.Instant)?
     }
@@ -101,14 +102,31 @@ package final class OffsetCommitter: Sendable {
         state.withLock { $0.committed = max($0.committed, offset) }
     }
 
-    /// For a reader without a lock, before it subscribes: a commit then fails instead of undoing a reset. It needs permission to read the position.
-    package func endAtReset() async throws(HoldfastError) {
+    /// For a reader that stores no token of its own, before it subscribes: a commit then fails instead of undoing a reset.
+    /// It needs permission to read the position.
+    func begin(under lock: ConsumerLock?) async throws(HoldfastError) {
+        state.withLock { $0.lock = lock }
         let key = topic.key(ofConsumer: consumer)
         let position = try await topic.client.unlessRejected { () throws(HoldfastError) in
             _ = try await topic.client.withoutPrefix.get(key)
             return try await topic.status().position(of: consumer) ?? 0
         }
         if let position { state.withLock { ($0.committed, $0.endsAtReset) = (position, true) } }
+    }
+
+    /// Returns at once, unless the consumer's lock was lost. It then waits for the lock, and fails if another reader has
+    /// moved the position past the messages that this one has still to deliver.
+    package func waitForLock() async throws {
+        while let lock = state.withLock({ $0.lock }), !lock.isHeld {
+            try await lock.wait()
+            let status = try await topic.client.repeatingAfterLoss { try await topic.status() }
+            guard status.position(of: consumer) ?? 0 <= state.withLock({ max($0.processed, $0.committed) }) else {
+                throw HoldfastError(
+                    .taken, .notApplied,
+                    "another process has continued consumer \(consumer) while this one was paused or cut off: start it again"
+                )
+            }
+        }
     }
 
     /// Makes a commit fail if the cluster has lost messages that this subscription has delivered.

@@ -147,18 +147,15 @@ extension Topic {
         }
     }
 
-    /// The token with which a reader without a lock can continue a consumer whose commits were fenced.
+    /// The token with which a reader that stores no token of its own can continue a consumer whose commits were fenced.
     ///
-    /// - Throws: ``HoldfastError/Code/taken`` while a process runs the consumer.
-    package func tokenToContinue(_ consumer: String) async throws(HoldfastError) -> Int64 {
-        let (tokens, lock) = (
-            FencingContext.current.tokens, FencingToken("held", Array(lockName(of: consumer).utf8), 0)
-        )
-        guard !tokens.contains(where: { $0.resource == lock.resource }) else { return 0 }
+    /// - Throws: ``HoldfastError/Code/taken`` while a worker that has stored its token runs the consumer.
+    func tokenToContinue(_ consumer: String, holdsLock: Bool) async throws(HoldfastError) -> Int64 {
+        let tokens = FencingContext.current.tokens
         let topic = try await client.unlessRejected { () throws(HoldfastError) in try await description() }
         guard let position = topic?.consumers.first(where: { $0.consumer.utf8.elementsEqual(consumer.utf8) }),
             position.token > 0, !tokens.contains(where: { $0.number == position.token }),
-            let isRunning = try await isRunningIfVisible(position)
+            let isRunning = try await isRunningIfVisible(position, upToToken: holdsLock ? 0 : position.token)
         else { return 0 }
         guard !isRunning else {
             throw HoldfastError(.taken, .notApplied, "another process is running consumer \(consumer) of topic \(name)")
@@ -167,21 +164,28 @@ extension Topic {
     }
 
     /// Nil if this user may not find out.
-    private func isRunningIfVisible(_ position: ConsumerPosition) async throws(HoldfastError) -> Bool? {
-        do throws(HoldfastError) { return try await isRunning(position) } catch {
+    private func isRunningIfVisible(_ position: ConsumerPosition, upToToken limit: Int64 = .max)
+        async throws(HoldfastError) -> Bool?
+    {
+        do throws(HoldfastError) { return try await isRunning(position, upToToken: limit) } catch {
             guard error.kind == .permissionDenied else { throw error }
             return nil
         }
     }
 
     /// Whether a process holds the lock or the partition of a consumer.
-    private func isRunning(_ position: ConsumerPosition) async throws(HoldfastError) -> Bool {
+    ///
+    /// - Parameter limit: a holder of the lock with a higher token does not count.
+    private func isRunning(_ position: ConsumerPosition, upToToken limit: Int64 = .max)
+        async throws(HoldfastError) -> Bool
+    {
         let (consumer, client) = (position.consumer, client.withoutPrefix)
         guard position.token > 0 else { return false }
         var request = DescribeLockRequest()
         request.name = lockName(of: consumer)
         do throws(HoldfastError) {
-            guard try await client.read(.locksDescribe, request).places.isEmpty else { return true }
+            let holder = try await client.read(.locksDescribe, request).places.first
+            if let holder, holder.token <= limit { return true }
             let group = String(consumer.prefix { $0 != "/" })
             guard Self.division(of: consumer, in: group) != nil,
                 let number = Int(consumer.dropFirst(group.count + 1).prefix(while: \.isNumber))

@@ -29,7 +29,8 @@ struct TopicSubscribeCommand: ClientCommand {
         "subscribe", ["TOPIC"], "print the messages of a topic until Ctrl-C",
         details: """
             Prints each message once and in order, even if members fail meanwhile; -w json also prints the offsets. If the next message is no longer kept, the command
-            fails instead of skipping it. A later run with the same --consumer continues after the last printed message. If a run was killed, the next one may print its last messages again.
+            fails instead of skipping it. A later run with the same --consumer continues after the last printed message, and waits while the earlier run lasts.
+            If a run was killed, the next one waits for up to 10 seconds, and may print its last messages again.
             --consumer prints only to a terminal or a file, unless --at-most-once is given. To process messages with a program, use `holdfast topic consume`.
             """,
         flags: [start, consumer, isAtMostOnce, limit, isBrief],
@@ -81,7 +82,8 @@ struct TopicSubscribeCommand: ClientCommand {
                 If messages may be lost, add --at-most-once.
                 """, code: .usage)
         }
-        return try await context.withClient { client in
+        let configuration = try context.loggingConfiguration { $0["lock"] != nil }
+        return try await HoldfastClient.connected(with: configuration) { client in
             let topic = client.topic(topic)
             var end: Int64?
             if case .consumer(let name) = start {
@@ -107,8 +109,7 @@ struct TopicSubscribeCommand: ClientCommand {
     }
 
     private func consume(_ topic: Topic, as name: String, until end: Int64?, _ context: CommandContext) async throws {
-        try await topic.withCommits(of: name, token: topic.tokenToContinue(name)) { commits in
-            try await commits.endAtReset()
+        try await topic.withCommitsUnderLock(of: name) { commits in
             do {
                 try await report(topic, until: end, context, commits: commits)
             } catch is OutputClosed {
@@ -192,6 +193,7 @@ struct TopicSubscribeCommand: ClientCommand {
                 #endif
                 // A publish may have deleted all messages since the end was read.
                 if end ?? .max < message.offset { end = try await topic.newestOffset() ?? message.offset }
+                try await commits?.waitForLock()
                 try Task.checkCancellation()
                 commits?.began(message)
                 try write(message, context)
