@@ -72,7 +72,7 @@ def test_copy(lab: Lab) -> None:
     go_back(pair.b, backup)
     wait_until("idle relays repeat what a restore has lost", lambda: messages(pair.b) == pair.sent)
     wait_until(
-        "the source shows the relay", lambda: "relay/orders: next offset 3011" in holdfast(pair.a, "topic info orders")
+        "the source shows the relay", lambda: "next offset 3011" in holdfast(pair.a, "topic info orders")
     )
     expect(
         "a relay into another topic cannot share the position", pair.start("--into=x", "--name=orders").exit_code(), 1
@@ -98,7 +98,7 @@ def test_stops_after_restore(lab: Lab) -> None:
     pair = Pair(lab)
     relay = pair.start()
     pair.publish(3)
-    position = "relay/orders: next offset 4, 0 behind"
+    position = ": next offset 4, 0 behind"
     wait_until("the source shows the relay", lambda: position in holdfast(pair.a, "topic info orders"))
     backup = pair.a.save_backup()
     pair.wait(pair.publish(2))

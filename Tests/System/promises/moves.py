@@ -25,7 +25,7 @@ def start_readers(lab: Lab) -> tuple[Shell, list[Process], Shell, Member]:
 def write_and_wait(sh: Shell, second: Shell, third: Member, text: str) -> None:
     offset = int(sh(f"holdfast topic publish t {text}"))
     # The relay's report is a write too.
-    sh.until(f"holdfast topic info t | grep 'relay/t: next offset {offset + 1}'")
+    sh.until(f"holdfast topic info t | grep 'relay/t@.*: next offset {offset + 1}'")
     revision = sh.member.put(text)
     status = f"holdfast mirror status --to {second.member.endpoint} -w json || echo {{}}"
     wait_until("the mirror is level", lambda: json.loads(second(status)).get("revision", 0) >= revision)

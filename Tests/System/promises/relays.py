@@ -87,6 +87,16 @@ def test_source_shows_a_position_that_has_gone_back(lab: Lab) -> None:
     restore(there, "before.db")
     sh.fails(line, "OFFSET_GONE")
     expect("the consumer is marked", "its next message was deleted" in sh("holdfast topic info t"))
+    expect("a restored destination keeps its consumer", sh("holdfast topic info t | grep -c relay/"), "1")
+
+
+def test_each_destination_has_its_own_consumer(lab: Lab) -> None:
+    sh = start(lab)
+    stopped, running = (f"holdfast relay t --to {lab.member().start().endpoint}" for _ in range(2))
+    copy_through(sh, stopped, 4)
+    copy_through(sh, running, sh("holdfast topic publish t 5"))
+    expect("the lag of each", sh("holdfast topic info t | grep -o '[0-9]* behind' | sort").splitlines(),
+           ["0 behind", "1 behind"])
 
 
 # The second rule: without a position, a target that has messages needs an explicit start.
@@ -95,11 +105,12 @@ def test_source_shows_a_position_that_has_gone_back(lab: Lab) -> None:
 def test_relay_whose_position_was_deleted(lab: Lab) -> None:
     sh = start(lab)
     relay = sh.start("relay", line := relay_line(sh))
-    sh.until("holdfast topic info t | grep 'relay/u: next offset 5'")
+    sh.until("holdfast topic info t | grep 'relay/u@.*: next offset 5'")
     sh("holdfast del holdfast/relays/u")
     expect("it ends", relay.exit_code(), 1)
-    sh.fails("holdfast topic reset t relay/u --to 1", "holdfast relay --reset")
-    sh("holdfast topic reset t relay/u --forget")
+    consumer = sh("holdfast topic info t | grep -o 'relay/u@[^:]*'")
+    sh.fails(f"holdfast topic reset t {consumer} --to 1", "holdfast relay --reset")
+    sh(f"holdfast topic reset t {consumer} --forget")
     for words in [f"{line} --reset continue", line]:
         sh.fails(words, NEEDS_START)
     sh(f"{line} --reset 5; holdfast topic publish t 5")
@@ -139,7 +150,7 @@ def test_circle_of_three(lab: Lab) -> None:
 
 def test_relay_that_is_turned_around(lab: Lab) -> None:
     sh, forth = start_and_copy(lab)
-    expect("a stopped relay has no false lag", "relay/u: next offset 5," in sh("holdfast topic info t"))
+    expect("a stopped relay has no false lag", "next offset 5," in sh("holdfast topic info t | grep relay/u@"))
     sh.fails(back := opposite(forth), NEEDS_START)
     expect("the reset reports no mistake", sh(f"{back} --reset next 2>&1").startswith("created relay "))
     copy_through(sh, back, sh("holdfast topic publish u 5"))

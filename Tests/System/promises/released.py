@@ -31,5 +31,6 @@ def test_relay_continues_at_the_position(lab: Lab) -> None:
     sh(f"{(back := opposite(line))} --reset next")
     copy_through(sh, line, sh("holdfast topic publish t 5"))
     expect("each message once", messages(sh, "u"), "1 2 3 4 5")
-    expect("the source shows the lag", "relay/u: next offset 6," in sh("holdfast topic info t"))
+    expect("the source shows the lag", "next offset 6," in sh("holdfast topic info t | grep relay/u@"))
+    sh("holdfast topic reset t relay/u --forget")
     sh.fails(back, CIRCLE)

@@ -323,7 +323,7 @@ def test_signal_that_comes_twice(lab: Lab) -> None:
     sh(f"holdfast topic publish t 5; {relay_line(sh)} --wait-for 5")
     sh(f"kill {relay.pid}; sleep 0.001; kill {relay.pid} || true")
     relay.exit_code()
-    expect("the relay has made its last report", "relay/u: next offset 6," in sh("holdfast topic info t"))
+    expect("the relay has made its last report", "next offset 6," in sh("holdfast topic info t | grep relay/u@"))
 
 
 def test_advice_for_ids_and_tokens(lab: Lab) -> None:

@@ -5,7 +5,7 @@
 /// A topic or a prefix of keys, in one cluster.
 package struct CopyPlace: Hashable, Sendable {
     /// Identifies the cluster across all its restores and moves.
-    var origin: String
+    package var origin: String
     var history: String
     /// Escaped, so that it has no space.
     package var name: String

@@ -1,6 +1,7 @@
 internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
+internal import Synchronization
 
 /// Makes each message of a topic take effect exactly once in another cluster. Get it with ``Topic/relay(to:named:)``.
 ///
@@ -12,6 +13,10 @@ public struct TopicRelay: Sendable {
     public let name: String
     let topic: Topic
     let destination: HoldfastClient
+    let gauge = Gauge()
+
+    /// The name of the relay's consumer in the source, once it is known.
+    final class Gauge: Sendable { let name = Mutex<String?>(nil) }
 
     var key: Key { Key(Self.keyPrefix + name) }
 
@@ -230,24 +235,32 @@ public struct TopicRelay: Sendable {
         return try await describeTarget(state.target)
     }
 
-    /// Sets the consumer `relay/NAME` in the source. It is a gauge for the lag, and no relay reads it.
+    /// Identifies the destination, also after a restore or a move.
+    package func destinationID() async throws(HoldfastError) -> String {
+        let cursor = ReaderCursor()
+        _ = try await destination.reading(cursor).count(.key(key))
+        return CopyPlace("", at: cursor.text).origin
+    }
+
+    /// `relay/NAME@ID`. With the name alone, a running relay would hide the lag of a stopped one to another cluster.
+    private func gaugeName() async throws(HoldfastError) -> String {
+        if let known = gauge.name.withLock({ $0 }) { return known }
+        let consumer = "relay/\(destination.prefix)\(name)@\(try await destinationID())"
+        gauge.name.withLock { $0 = consumer }
+        return consumer
+    }
+
+    /// Sets the relay's consumer in the source. It is a gauge for the lag, and no relay reads it.
     func report(_ offset: Int64, at cursor: ReaderCursor) async throws(HoldfastError) {
         let source = topic.client.reading(cursor.copy())
         var request = CommitRequest()
-        (request.topic, request.consumer, request.offset, request.change) = (
-            topic.name, "relay/\(name)", offset, .reset
-        )
-        while true {
-            do throws(HoldfastError) { return _ = try await source.write(.topicsCommit, request) } catch {
-                // Only warn, because the relay must keep reading from a source that is full.
-                guard error.kind != .limit else {
-                    return destination.configuration.log(
-                        .warning, "the source's alerts do not show the lag of relay \(name)", ["reason": error.message])
-                }
-                // A relay of release 0.3.0 may have stored a token for the consumer.
-                guard error.code == .staleToken, let token = error.current, token > request.token else { throw error }
-                request.token = token
-            }
+        (request.topic, request.offset, request.change) = (topic.name, offset, .reset)
+        request.consumer = try await gaugeName()
+        do throws(HoldfastError) { _ = try await source.write(.topicsCommit, request) } catch {
+            // Only warn, because the relay must keep reading from a source that is full.
+            guard error.kind == .limit else { throw error }
+            destination.configuration.log(
+                .warning, "the source's alerts do not show the lag of relay \(name)", ["reason": error.message])
         }
     }
 

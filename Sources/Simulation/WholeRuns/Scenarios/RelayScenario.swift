@@ -79,7 +79,11 @@ struct RelayScenario {
             result.code == (isRunning && stops ? 1 : CommandRunner.interrupted), "wrong end of a relay", result)
         if !isRunning {
             let next = offsets.last.map { $0 + 1 }
-            let reported = try await source.connected { try await $0.topic(topic).status().consumers["relay/\(name)"] }
+            let id = try await destination.connected {
+                try await $0.topic(topic).relay(to: $0, named: name).destinationID()
+            }
+            let consumer = "relay/\(name)@\(id)"
+            let reported = try await source.connected { try await $0.topic(topic).status().consumers[consumer] }
             commands.require(reported == next, "the source must show the relay at offset \(next ?? 0)", result)
             try await happen()
         }
