@@ -79,7 +79,9 @@ private struct FeedFollowCommand: SupervisingCommand {
             KeySelection.prefix, KeySelection.fromKey, batch, SupervisedProgram.timeToLiveFlag,
             SupervisedProgram.graceFlag, SupervisedProgram.daemonsFlag, SupervisedProgram.finishFlag,
         ],
-        examples: [.init("feed follow search documents/ --prefix -- ./index.py", "keep a search index up to date")]
+        examples: [
+            .init("feed follow search-a documents/ --prefix -- ./index.py", "keep the index on machine a up to date")
+        ]
     ) { line throws(UsageError) in try FeedFollowCommand(line) }
 
     private let name: String
