@@ -39,7 +39,7 @@ import Testing
         (["check", "-w", "fields"], "--write-out fields is not supported: use simple, json, table"),
         (["put", "a", "b", "--password", "x"], "--password requires --user"),
         (["lock", "a", "--shared", "--permits", "3"], "cannot be used together"),
-        (["elect", "a"], "missing VALUE; to print the leader, use --observe"),
+        (["elect", "a"], "missing VALUE; to print the winner, use --observe"),
         (["elect", "--observe", "a", "b"], "cannot be used with VALUE or a program"),
         (["queue", "work", "q", "psql", "-h", "db"], "-h and --help take no arguments"),
         (["put", "k", "-h"], "put -- before a word that begins with -"),

@@ -165,7 +165,7 @@ import Testing
     @Test func `a member without any report does not count as idle`() {
         let places = [PartitionAssignment(owner: "ann"), .init(owner: "bob")]
         let text = PartitionLoadText(members: [.init("ann"), .init("bob")], places: places, loads: [0: 40])
-        #expect(String(decoding: text.lines.bytes, as: UTF8.self).contains("the hottest member has 100 %"))
+        #expect(String(decoding: text.lines.bytes, as: UTF8.self).contains("the hottest worker has 100 %"))
     }
 
     @Test("the chart of load shows members, partitions and moves")
@@ -178,7 +178,7 @@ import Testing
             members: [.init("ann"), .init("bob")], places: places, loads: [0: 60, 1: 20, 2: 20])
         #expect(
             String(decoding: text.lines.bytes, as: UTF8.self) == """
-                load: 100 in all; the hottest member has 160 % of its share
+                load: 100 in all; the hottest worker has 160 % of its share
 
                 ann  ████████████████████████▒▒▒▒▒▒▒▒  160 %  80  █▃
                 bob  ████████░░░░░░░░                   40 %  20  ▃  (1 without a report)

@@ -46,7 +46,7 @@ extension ServedCommands {
                     (request.group, request.lease, request.member) = ("jobs", lease.number, member)
                     _ = try await client.change(.partitionsJoin, request)
                     #expect(await shell.run("partition", "members", "jobs").output == "hung, 2, 1, , , abc\n")
-                    #expect(await shell.run("partition", "evict", "jobs", "other").errors.contains("has no member"))
+                    #expect(await shell.run("partition", "evict", "jobs", "other").errors.contains("has no worker"))
                     #expect(await shell.run("partition", "evict", "jobs", "hung").output.contains("abc is broken"))
                     try await withMembers(["healthy"], of: "jobs", client) {
                         #expect(
@@ -69,13 +69,13 @@ extension ServedCommands {
                 try await server.withClient { client in
                     try await withMembers(["ann"], of: "jobs", client) {
                         let table = try await wait(for: "ann  ████  4  0-3", shell, "partition", "table", "jobs")
-                        #expect(table.output.hasPrefix("jobs: 4 partitions, 1 member, even\n"))
+                        #expect(table.output.hasPrefix("jobs: 4 partitions, 1 worker, even\n"))
                         let why = await shell.run("partition", "explain", "jobs", "--key", "customer/42")
                         #expect(
                             why.output.hasPrefix("partition ") && why.output.contains(": owned by ann since revision "))
                         let lease = try #require(try await client.leases().first)
                         #expect(await shell.run("partition", "members", "jobs").output == "ann, 4, 1, , , \(lease)\n")
-                        #expect(await shell.run("partition", "remove", "jobs").errors.contains("the group has members"))
+                        #expect(await shell.run("partition", "remove", "jobs").errors.contains("the group has workers"))
                     }
                 }
                 #expect(await shell.run("partition", "remove", "jobs").output == "group jobs removed\n")

@@ -7,7 +7,7 @@ import Testing
     private func draw(
         _ members: [PartitionMember], _ places: [PartitionAssignment], cordoned: [String] = [], draining: [String] = []
     ) -> String {
-        let picture = PartitionTableText("g", members: members, places: places, cordoned: cordoned, draining: draining)
+        let picture = PartitionTableText("g", members: workers, places: places, cordoned: cordoned, draining: draining)
         return String(decoding: picture.lines.bytes, as: UTF8.self)
     }
 
@@ -22,7 +22,7 @@ import Testing
         places[5].isBeingRevoked = true
         #expect(
             draw([PartitionMember("c"), PartitionMember("a"), PartitionMember("b")], places) == """
-                g: 12 partitions, 3 members, even once 2 have moved
+                g: 12 partitions, 3 workers, even once 2 have moved
 
                 a  ████▒▒  6  0-5
                 b  ████    4  6-9
@@ -36,13 +36,13 @@ import Testing
 
     @Test func `problems are printed, and an intended imbalance is not one`() {
         let (a, b) = (PartitionMember("a"), PartitionMember("b"))
-        #expect(draw([a, b], places("aaaaab..")).hasPrefix("g: 8 partitions, 2 members, uneven: a has 2 too many\n"))
+        #expect(draw([a, b], places("aaaaab..")).hasPrefix("g: 8 partitions, 2 workers, uneven: a has 2 too many\n"))
         #expect(draw([a, b], places("aaaaab..")).hasSuffix("nobody  ██     2  6-7 (without an owner)\n"))
         #expect(draw([a, b], places("aaaa"), cordoned: ["b"]).contains("1 member") == false)
-        #expect(draw([a, b], places("aaaa"), cordoned: ["b"]).hasPrefix("g: 4 partitions, 2 members, even\n"))
+        #expect(draw([a, b], places("aaaa"), cordoned: ["b"]).hasPrefix("g: 4 partitions, 2 workers, even\n"))
         #expect(
-            draw([PartitionMember("a", weight: 3), b], places("aaab")).hasPrefix("g: 4 partitions, 2 members, even\n"))
-        #expect(draw([], places("..")).hasPrefix("g: 2 partitions, 0 members, no member takes partitions\n"))
+            draw([PartitionMember("a", weight: 3), b], places("aaab")).hasPrefix("g: 4 partitions, 2 workers, even\n"))
+        #expect(draw([], places("..")).hasPrefix("g: 2 partitions, 0 workers, no worker takes partitions\n"))
     }
 
     @Test func `it fits a terminal, however large the group is`() {

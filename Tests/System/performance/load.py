@@ -45,7 +45,7 @@ def test_picture(lab: Lab) -> None:
         groups.append(Workers(lab, cluster, name, 64, [100 / (key + 1) ** 0.65 for key in range(2000)]))
         for number in range(20):
             groups[-1].start(f"worker-{number}")
-        wait_until("the workers have joined", lambda: "20 members, even\n" in groups[-1].command("table"))
+        wait_until("the workers have joined", lambda: "20 workers, even\n" in groups[-1].command("table"))
     groups[1].command("configure", "--balance", "load", "--split", "--round", "5s")
     samples, began = [], time.monotonic()
     while (seconds := time.monotonic() - began) < SECONDS:

@@ -85,7 +85,8 @@ public struct Leadership: Sendable {
             $0.when(.comparison(Transaction.Comparison(key, .equal, .created(Revision(token.number)))))
         }
         guard outcome.isSuccess else {
-            throw HoldfastError(.staleToken, .notApplied, "this leadership of \(election) has ended")
+            throw HoldfastError(
+                .staleToken, .notApplied, "this candidate is no longer the winner of election \(election)")
         }
     }
 }

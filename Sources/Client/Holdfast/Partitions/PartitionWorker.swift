@@ -97,7 +97,7 @@ struct PartitionWorker {
                     for partition in changed { settle(partition, &children, reported) }
                     guard table.routes.member(member) != nil || isSuccessor(in: table) else {
                         throw HoldfastError(
-                            .sessionExpired, .notApplied, "this client's member of group \(group.name) was removed")
+                            .sessionExpired, .notApplied, "this worker was removed from group \(group.name)")
                     }
                 case .ended(let partition):
                     invariant(tasks[partition]?.hasEnded == false, "a task stays until its work has ended, once")

@@ -56,7 +56,7 @@ extension Session {
                 try await backoff.pause()
             } else {
                 client.configuration.log(
-                    .warning, "waiting until the other member with the name \(owner.name) has left")
+                    .warning, "waiting until the other worker with the name \(owner.name) has left")
             }
             request.wait = true
         }
@@ -107,7 +107,7 @@ extension Session {
             }
         } catch {
             client.configuration.log(
-                .warning, "cannot keep the partitions for a restart: they go to the other members",
+                .warning, "cannot keep the partitions for a restart: they go to the other workers",
                 ["group": joining.group, "error": error.message])
         }
     }

@@ -56,7 +56,7 @@ extension HoldfastClient {
 extension HoldfastError {
     fileprivate static let lostGuard = HoldfastError(
         .staleToken, .notApplied,
-        "the lock, leadership or queue item that this write depends on is lost: another client may have it")
+        "the lock, election or queue item that this write depends on is lost: another client may have it")
 }
 
 extension TxnResponse {

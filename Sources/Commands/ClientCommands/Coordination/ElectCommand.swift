@@ -52,7 +52,7 @@ struct ElectCommand: SupervisingCommand {
             value = nil
         } else {
             guard line.words.count == 2 else {
-                throw line.problem("missing VALUE; to print the leader, use --observe")
+                throw line.problem("missing VALUE; to print the winner, use --observe")
             }
             value = Value(try line.bytes(1))
         }
@@ -64,7 +64,7 @@ struct ElectCommand: SupervisingCommand {
 
     func run(in context: CommandContext) async throws -> ExitCode {
         guard let value else { return try await observe(context) }
-        return try await program.hold("leadership of \(election)", in: context) {
+        return try await program.hold("the winner's place in election \(election)", in: context) {
             Acquisition(.election(election, announcing: value))
         } _: {
             try await work($0, $1, context)
@@ -118,7 +118,7 @@ struct ElectCommand: SupervisingCommand {
                         if context.options.format == .json {
                             try context.write(Lines(#"{"leader":null}"#))
                         } else {
-                            context.note("no leader in election \(notation.text(key: election.bytes))")
+                            context.note("no winner in election \(notation.text(key: election.bytes))")
                         }
                         continue
                     }
@@ -130,7 +130,7 @@ struct ElectCommand: SupervisingCommand {
                             "leader": .members(["value": .bytes(leader.value.bytes), "token": .number(leader.token)])
                         ]),
                         table: TextTable(
-                            ["leader", "token"], [[notation.text(leader.value.bytes), "\(leader.token)"]]))
+                            ["winner", "token"], [[notation.text(leader.value.bytes), "\(leader.token)"]]))
                 }
             }
         }

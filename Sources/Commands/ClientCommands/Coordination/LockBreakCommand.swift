@@ -56,12 +56,13 @@ struct LockBreakCommand: ClientCommand {
             .map { $0.entries.filter { !$0.isOtherKey && ($0.listed.held || $0.listed.broken) } }.filter { !$0.isEmpty }
         guard let holders = queues.first else {
             throw CommandError(
-                "\(name) has no holder or leader that this user may see. To end a delay, use --clear.\nNothing was changed."
+                "\(name) has no holder or winner that this user may see. To end a delay, use --clear.\nNothing was changed."
             )
         }
         for other in queues.dropFirst().joined() {
             context.note(
-                "note: an election has this name too. To break its leader, use `holdfast lease revoke \(other.lease)`.")
+                "note: an election has this name too. To remove its winner, use `holdfast lease revoke \(other.lease)`."
+            )
         }
         var leases: Set<LeaseID> = []
         return holders.filter { leases.insert($0.lease).inserted }

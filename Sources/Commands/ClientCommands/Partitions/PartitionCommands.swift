@@ -66,7 +66,7 @@ struct PartitionMembersCommand: ClientCommand {
         try context.show(
             Lines(zip(rows, table.members).map { ($0 + ($1.isAway ? ["restarting"] : [])).joined(separator: ", ") }),
             json: .members(["members": .array(table.members.map { $0.json(lease: lease(of: $0)) })]),
-            table: TextTable(["member", "partitions", "weight", "zone", "metadata", "lease"], rows))
+            table: TextTable(["worker", "partitions", "weight", "zone", "metadata", "lease"], rows))
         return .done
     }
 }

@@ -48,7 +48,7 @@ struct PartitionDiffCommand: ClientCommand {
         try context.show(
             lines(changes, counts), json: .members(["moves": .array(changes.flatMap(Self.moves))]),
             table: TextTable(
-                ["member", "before", "after"], counts.map { [$0.name, "\($0.before)", "\($0.after)"] }))
+                ["worker", "before", "after"], counts.map { [$0.name, "\($0.before)", "\($0.after)"] }))
         return .done
     }
 

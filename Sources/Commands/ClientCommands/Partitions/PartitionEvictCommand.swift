@@ -24,19 +24,19 @@ struct PartitionEvictCommand: ClientCommand {
         let lease = try await context.withClient { client in
             guard let found = try await client.memberLeases(of: group)[member] else {
                 _ = try await client.partitions(of: group).table()
-                throw CommandError("group \(group) has no member \(member).\nNothing was changed.")
+                throw CommandError("group \(group) has no worker \(member).\nNothing was changed.")
             }
             // A worker that is away has stopped its work, and no process would confirm the break.
             return found.isAway ? try await client.endLease(found.lease) : try await client.breakLease(found.lease)
         }
         try context.show(
-            Lines("member \(member): \(lease.sentence)"),
+            Lines("worker \(member): \(lease.sentence)"),
             json: .members([
                 "member": .text(member), "lease": .text("\(lease.id)"),
                 "remaining_ms": .unsigned(lease.remainingMilliseconds),
             ]),
             table: TextTable(
-                ["member", "lease", "ends within"], [[member, "\(lease.id)", lease.remainingMilliseconds.asSeconds]]))
+                ["worker", "lease", "ends within"], [[member, "\(lease.id)", lease.remainingMilliseconds.asSeconds]]))
         return .done
     }
 }

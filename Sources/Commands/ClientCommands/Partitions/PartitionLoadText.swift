@@ -2,7 +2,7 @@ internal import Holdfast
 
 /// A chart of the load of a partition group: a bar for each worker, followed by one column for each of its partitions, hottest first.
 ///
-///     load: 300 in all; the hottest member has 140 % of its share
+///     load: 300 in all; the hottest worker has 140 % of its share
 ///
 ///     ann  ████████████▒▒▒▒  140 %  140  █▅▂▁▁
 ///     bob  ███████████        95 %   95  ▃▃▂▁
@@ -57,7 +57,7 @@ struct PartitionLoadText: Sendable {
     var lines: Lines {
         let total = rows.reduce(0) { $0 + $1.load }
         var lines = Lines(
-            "load: \(Self.text(total)) in all; the hottest member has \(rows.map(percent).max() ?? 0) % of its share",
+            "load: \(Self.text(total)) in all; the hottest worker has \(rows.map(percent).max() ?? 0) % of its share",
             "")
         let nameWidth = rows.map(\.member.name.count).max() ?? 0
         let loadWidth = rows.map { Self.text($0.load).count }.max() ?? 0
@@ -76,7 +76,7 @@ struct PartitionLoadText: Sendable {
         for hot in hotKeys {
             let key = String(decoding: VisibleText.key(hot.key.bytes), as: UTF8.self)
             lines.add(
-                "hot key in partition \(hot.partition): \(key) (\(Self.text(hot.load))) has more than a member's share")
+                "hot key in partition \(hot.partition): \(key) (\(Self.text(hot.load))) has more than a worker's share")
         }
         return lines
     }

@@ -3,7 +3,7 @@ internal import Holdfast
 
 /// A chart of a partition group: the partitions of each worker, the moves in progress, and how even the distribution is.
 ///
-///     orders: 12 partitions, 3 members, even once 1 has moved
+///     orders: 12 partitions, 3 workers, even once 1 has moved
 ///
 ///     ann  ████████▒▒  5  0-3 5
 ///     bob  ████████    4  6-9
@@ -65,7 +65,7 @@ struct PartitionTableText: Sendable {
         let moving = rows.reduce(0) { $0 + $1.leaving }
         let evenness = isByLoad ? "balanced by load" : Self.evenness(rows, places.count, moving: moving)
         let counts = [
-            "\(places.count - unused.count) partitions", CountText.text(members.count, "member"),
+            "\(places.count - unused.count) partitions", CountText.text(members.count, "worker"),
         ]
         title =
             "\(group): "
@@ -92,7 +92,7 @@ struct PartitionTableText: Sendable {
                 excess: Double(receiver.row.later) - Double(taken * receiver.weight) / Double(weight)
             )
         }.max { abs($0.excess) < abs($1.excess) }
-        guard count > 0, let worst else { return "no member takes partitions" }
+        guard count > 0, let worst else { return "no worker takes partitions" }
         guard taken > 0 else { return "no partition has an owner" }
         guard abs(worst.excess) >= 1 else {
             return moving > 0 ? "even once \(moving) ha\(moving == 1 ? "s" : "ve") moved" : "even"

@@ -20,7 +20,7 @@ extension PartitionGroup {
             text += "; planned \(what)\(Self.text(of: move.reason)) waits for approval"
             text += Self.text(of: move.cause, owner: "its owner")
         } else if place.owner == .zero, place.next == .zero {
-            text += ", because no member can take it"
+            text += ", because no worker can take it"
         }
         let range = range(of: partition)
         guard range != PartitionRange(base: partition) else { return text }
@@ -41,7 +41,7 @@ extension PartitionGroup {
         return settings.isPaused
             ? "when the group is no longer paused"
             : settings.movesMax == 0
-                ? "when that member is back"
+                ? "when that worker is back"
                 : "after other partitions, because at most \(settings.movesMax) can move at a time"
     }
 

@@ -46,7 +46,7 @@ final class PartitionsService: Service {
         var wanted = request.settings ?? PartitionSettingsMessage()
         wanted.consumers = nil
         guard let settings = PartitionSettings(wanted.encoded()) else {
-            throw RequestError(.invalidArgument, "holdfast: \(PartitionSettings.requirements)")
+            throw RequestError(.invalidArgument, "holdfast: \(StoredReason.text(of: PartitionSettings.requirements))")
         }
         try change(request.group, .configure(settings), with: request.transaction, call)
     }
@@ -56,7 +56,7 @@ final class PartitionsService: Service {
             let names = PartitionUpdate.Setting.allCases.map(\.rawValue).joined(separator: ", ")
             throw RequestError(
                 .invalidArgument,
-                "holdfast: \(PartitionSettings.requirements); names and the note can have \(PartitionLimits.textBytesMax) bytes; clear can name only \(names)"
+                "holdfast: \(StoredReason.text(of: PartitionSettings.requirements)); names and the note can have \(PartitionLimits.textBytesMax) bytes; clear can name only \(names)"
             )
         }
         try change(request.group, .update(update), with: [], call)
@@ -88,7 +88,7 @@ final class PartitionsService: Service {
         guard var member = PartitionMember((message ?? PartitionMemberMessage()).encoded()) else {
             throw RequestError(
                 .invalidArgument,
-                "holdfast: a member must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, process \(PartitionLimits.processBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
+                "holdfast: a worker must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, process \(PartitionLimits.processBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
             )
         }
         if !self.member.node.state.allows(.updates) { member.process = [] }

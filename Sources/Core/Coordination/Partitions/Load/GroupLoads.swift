@@ -146,7 +146,7 @@ public struct LoadSummary: Sendable {
     /// The end of a partition's explanation; empty if its load is not known.
     public func explanation(of partition: Int) -> String {
         guard mean > 0, let load = loads.first(where: { $0.partition == partition })?.load else { return "" }
-        let text = "; its load is \(Int((100 * load / mean).rounded())) % of the mean load of a member"
+        let text = "; its load is \(Int((100 * load / mean).rounded())) % of the mean load of a worker"
         guard let hot = hotKeys.first(where: { $0.partition == partition }) else { return text }
         return text
             + "; the key \(String(decoding: hot.key, as: UTF8.self)) alone has \(Int((100 * hot.load / mean).rounded())) %, and cannot be divided"
