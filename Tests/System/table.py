@@ -102,7 +102,7 @@ PARTS = [
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), GATE, after=RELEASE, needs=needs)
       for area, needs in {"locks": ["etcdctl", "curl"], "registries": ["curl"], "members": ["etcdctl"],
                           "users": ["openssl"], "topics": ["curl"], "backups": [], "erasure": [], "files": [],
-                          "clients": [], "supervision": ["etcdctl"]}.items()),
+                          "clients": [], "supervision": ["etcdctl"], "secure_cluster": ["etcdctl"]}.items()),
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), after=RELEASE, needs=needs)
       for area, needs in {"copies": [*ETCD, "strace"], "moves": ETCD, "positions": [], "relays": []}.items()),
     Part("promises-released", tests("promises/released.py"), after=[*RELEASE, "released-build"]),

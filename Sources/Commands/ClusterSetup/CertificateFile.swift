@@ -3,6 +3,7 @@ internal import TLS
 /// What commands need to know of a certificate.
 package struct CertificateFile: Sendable {
     package let user: String
+    package let subjectSerial: String
     package let issuer: String
     package let keyHash: [UInt8]
     /// The validity, in seconds since 1970.
@@ -13,6 +14,7 @@ package struct CertificateFile: Sendable {
 
     init(_ fields: CertificateFields) {
         (user, issuer, keyHash) = (fields.commonName, fields.issuer, fields.keyHash)
+        subjectSerial = fields.subjectSerial
         (begins, ends, isAuthority, isForServers) = (
             fields.begins, fields.ends, fields.isAuthority, fields.isForServers
         )

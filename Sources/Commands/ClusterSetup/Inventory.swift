@@ -128,7 +128,7 @@ struct Inventory {
                 try authority.checkCopy(in: "\(path)/\(folder)")
                 continue
             }
-            guard found.subject == "CN=\(owner)", folder != "users/root" else {
+            guard found.commonName == owner, folder != "users/root" else {
                 throw SetupError(
                     unchanged:
                         "\(file.path) is the certificate of \(found.subject). Move the copied or renamed folder away, and put the right one back if there is one."

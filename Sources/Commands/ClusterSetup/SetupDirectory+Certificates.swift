@@ -47,11 +47,14 @@ extension SetupDirectory {
     /// - Parameters:
     ///   - days: also for all later renewals. Nil keeps those of the last call.
     ///   - revokes: whether the members' folders get the earlier certificates as revoked. That outlasts the data of the cluster.
-    package func issue(for user: String, days: Int64?, revokes: Bool) throws -> (folder: String, expires: String) {
+    ///   - isNewUser: whether the earlier certificates were those of another user with this name.
+    package func issue(for user: String, days: Int64?, revokes: Bool, isNewUser: Bool = false) throws -> (
+        folder: String, expires: String
+    ) {
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
         try check(user: user)
         let earlier = try inventory.copies(of: Inventory.folder(ofUser: user), named: "user")
-        let end = try write(user: user, days: days)
+        let end = try write(user: user, days: days, isNewUser: isNewUser)
         if revokes { try revoke(earlier, by: clients) }
         _ = consume lock
         return ("\(path)/\(Inventory.folder(ofUser: user))", String(SetupTime.day(end)))

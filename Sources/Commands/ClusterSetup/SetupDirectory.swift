@@ -112,12 +112,14 @@ package struct SetupDirectory {
     }
 
     /// Returns when the certificate expires.
-    func write(user: String, days: Int64?) throws -> Int64 {
+    func write(user: String, days: Int64?, isNewUser: Bool = false) throws -> Int64 {
         let own = Inventory.folder(ofUser: user)
         let (folder, days) = ("\(path)/\(own)", try days ?? inventory.days(of: own) ?? daysOfMembers())
         var request = CertificateRequest(user, .client)
-        // A renewal must not be dated before the former certificate. A user of this name may have been deleted just before that, and the cluster would reject it.
+        request.subjectSerial = String(SystemRandom.seed(), radix: 16)
+        // The cluster knows the renewal of an accepted certificate by the same subject, and a begin that is not earlier.
         if let former = try inventory.issued(to: own).last {
+            if !isNewUser, !former.subjectSerial.isEmpty { request.subjectSerial = former.subjectSerial }
             request.backdatedSeconds = min(request.backdatedSeconds, max(SetupTime.now - former.issued - 1, 0))
         }
         try clients.issue(request, as: "user", in: folder, days: days)

@@ -162,9 +162,10 @@ static int add_extensions(void *certificate, const uint8_t *usage, size_t usage_
 }
 
 // The name that a certificate returns is constant since OpenSSL 4.
-static int set_subject(void *certificate, const char *field, const char *name) {
+static int set_subject(void *certificate, const char *field, const char *name, const char *serial) {
     void *subject = X509_NAME_new();
     int is_good = subject && X509_NAME_add_entry_by_txt(subject, field, MBSTRING_ASC, (const unsigned char *)name, -1, -1, 0) == 1
+                  && (!*serial || X509_NAME_add_entry_by_txt(subject, "serialNumber", MBSTRING_ASC, (const unsigned char *)serial, -1, -1, 0) == 1)
                   && X509_set_subject_name(certificate, subject) == 1;
     X509_NAME_free(subject);
     return is_good;
@@ -173,7 +174,8 @@ static int set_subject(void *certificate, const char *field, const char *name) {
 static const void *digest_for(const void *key) { return EVP_PKEY_get_bits(key) > 256 ? EVP_sha512() : EVP_sha256(); }
 
 int copenssl_issue(
-    const char *field, const char *name, const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count,
+    const char *field, const char *name, const char *subject_serial,
+    const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count,
     uint64_t serial, int64_t backdated, int64_t seconds, const char *key_text, const char *issuer_text, const char *issuer_key_text,
     char *text, size_t count) {
     ERR_clear_error();
@@ -185,7 +187,7 @@ int copenssl_issue(
         && ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), serial) == 1
         && X509_gmtime_adj(X509_getm_notBefore(certificate), (long)-backdated)
         && X509_gmtime_adj(X509_getm_notAfter(certificate), (long)seconds)
-        && set_subject(certificate, field, name)
+        && set_subject(certificate, field, name, subject_serial)
         && X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1 && X509_set_pubkey(certificate, key) == 1
         && X509_check_private_key(issuer, issuer_key) == 1
         && add_extensions(certificate, usage, usage_count, hosts, hosts_count) && add_key_ids(certificate, issuer)
@@ -245,6 +247,7 @@ static int identify(void *certificate, copenssl_certificate *fields) {
     fields->begins = unix_seconds(X509_getm_notBefore(certificate));
     fields->ends = unix_seconds(X509_getm_notAfter(certificate));
     if (copenssl_common_name(certificate, fields->common_name, sizeof fields->common_name) == 0) fields->common_name[0] = 0;
+    if (copenssl_subject_serial(certificate, fields->subject_serial, sizeof fields->subject_serial) == 0) fields->subject_serial[0] = 0;
     return X509_pubkey_digest(certificate, EVP_sha256(), fields->key_hash, NULL) == 1;
 }
 

@@ -84,6 +84,7 @@ enum {
     X509_V_ERR_CERT_REVOKED = 23,
     X509_V_ERR_HOSTNAME_MISMATCH = 62,
     NID_commonName = 13,
+    NID_serialNumber = 105,
     X509_CHECK_FLAG_NEVER_CHECK_SUBJECT = 0x20,
     CRYPTO_EX_INDEX_SSL_CTX = 1,
     ERR_LIB_PEM = 9,
@@ -123,10 +124,10 @@ static struct rules *rules_of(void *context) {
     return NULL;
 }
 
-size_t copenssl_common_name(void *certificate, char *name, size_t count) {
+static size_t subject_field(void *certificate, int kind, char *name, size_t count) {
     void *subject = X509_get_subject_name(certificate);
     int last = -1;
-    for (int next; (next = X509_NAME_get_index_by_NID(subject, NID_commonName, last)) >= 0;) last = next;
+    for (int next; (next = X509_NAME_get_index_by_NID(subject, kind, last)) >= 0;) last = next;
     if (last < 0) return 0;
     unsigned char *text = NULL;
     int length = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, last)));
@@ -138,6 +139,14 @@ size_t copenssl_common_name(void *certificate, char *name, size_t count) {
     }
     CRYPTO_free(text, "", 0);
     return kept;
+}
+
+size_t copenssl_common_name(void *certificate, char *name, size_t count) {
+    return subject_field(certificate, NID_commonName, name, count);
+}
+
+size_t copenssl_subject_serial(void *certificate, char *text, size_t count) {
+    return subject_field(certificate, NID_serialNumber, text, count);
 }
 
 static int is_named(void *certificate, const char *name, int is_host) {

@@ -26,5 +26,7 @@ int copenssl_no_password(char *text, int count, int writes, void *data);
 
 // Writes the last common name of the subject, which is the one that etcd uses. Returns its length; 0 if there is no usable one.
 size_t copenssl_common_name(void *certificate, char *name, size_t count);
+// The same for the attribute serialNumber of the subject.
+size_t copenssl_subject_serial(void *certificate, char *text, size_t count);
 
 #endif

@@ -7,6 +7,9 @@ package struct CertificateFields: Hashable, Sendable {
     package let issuer: String
     /// The user of a client's certificate; empty if it has none.
     package let commonName: String
+    /// The attribute `serialNumber` of the subject; empty if it has none. It tells holders of one name apart, and a
+    /// renewal keeps it.
+    package let subjectSerial: String
     /// The alternative names, such as `DNS:localhost, IP Address:127.0.0.1`.
     package let hosts: String
     package let isAuthority: Bool
@@ -51,6 +54,6 @@ package struct CertificateFields: Hashable, Sendable {
         self.hosts = AlternativeNames.text(of: Array(hosts.prefix(fields.hosts_count)))
         (isForServers, isForClients) = (fields.is_for_servers == 1, fields.is_for_clients == 1)
         (isAuthority, begins, ends) = (fields.is_ca == 1, fields.begins, fields.ends)
-        (keyHash, commonName) = (fields.keyHash, fields.commonName)
+        (keyHash, commonName, subjectSerial) = (fields.keyHash, fields.commonName, fields.subjectSerial)
     }
 }

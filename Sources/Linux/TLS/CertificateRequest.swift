@@ -18,8 +18,10 @@ package struct CertificateRequest {
         }
     }
 
-    /// The only field of the subject.
+    /// The field of the subject that has the name.
     var field = "CN"
+    /// See ``CertificateFields/subjectSerial``.
+    package var subjectSerial = ""
     /// How long ago its validity begins, because the verifier's clock may be behind.
     package var backdatedSeconds: Int64 = 3_600
     private let name: String
@@ -67,7 +69,8 @@ package struct CertificateRequest {
         let serial = SystemRandom.seed() >> 1 | 1
         guard
             copenssl_issue(
-                field, name, usage, usage.count, names, names.count, serial, backdatedSeconds, seconds, key,
+                field, name, subjectSerial, usage, usage.count, names, names.count, serial, backdatedSeconds, seconds,
+                key,
                 issuer?.certificate,
                 issuer?.key ?? key,
                 &text, text.count) == 1

@@ -6,6 +6,8 @@ internal import COpenSSL
 public final class PeerCertificate: @unchecked Sendable {
     /// Empty if it has none.
     public let commonName: String
+    /// The attribute `serialNumber` of the subject; empty if it has none.
+    public let subjectSerial: String
     /// The SHA-256 of the public key.
     public let keyHash: [UInt8]
     /// The validity, in seconds since 1970.
@@ -23,6 +25,7 @@ public final class PeerCertificate: @unchecked Sendable {
         var (fields, text) = (copenssl_certificate(), [CChar](repeating: 0, count: Self.chainBytesMax))
         guard copenssl_session_peer(session, &fields, &text, text.count) == 1 else { return nil }
         (commonName, keyHash, begins, ends) = (fields.commonName, fields.keyHash, fields.begins, fields.ends)
+        subjectSerial = fields.subjectSerial
         (chain, self.context, acceptedBy) = (String(terminated: text), context, version)
     }
 
@@ -38,5 +41,9 @@ extension copenssl_certificate {
 
     var commonName: String {
         withUnsafeBytes(of: common_name) { bytes in String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self) }
+    }
+
+    var subjectSerial: String {
+        withUnsafeBytes(of: subject_serial) { bytes in String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self) }
     }
 }

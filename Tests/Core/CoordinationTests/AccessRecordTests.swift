@@ -15,8 +15,9 @@ import Testing
         return story
     }
 
-    private func certificate(_ key: UInt8, begins: Int64) -> UserCertificate {
-        UserCertificate(of: ann, keyHash: [key], CertificateValidity(begins: begins, ends: 1 << 34))
+    private func certificate(_ key: UInt8, begins: Int64, serial: String = "") -> UserCertificate {
+        UserCertificate(
+            of: ann, keyHash: [key], subjectSerial: serial, CertificateValidity(begins: begins, ends: 1 << 34))
     }
 
     @Test func `a new password ends only the logins with a password, and a revocation only those with its key`() {
@@ -31,19 +32,18 @@ import Testing
         #expect(accepted() == [false, false, true])
     }
 
-    @Test func `a certificate from before the deletion names the new user only once it is accepted`() throws {
+    @Test func `only an accepted certificate and its renewals name the new user of a deleted name`() throws {
         var story = story()
-        let (old, backdated, new) = (
-            certificate(1, begins: 0), certificate(2, begins: 0), certificate(3, begins: 1 << 33)
-        )
+        let (old, accepted) = (certificate(1, begins: 0, serial: "b"), certificate(2, begins: 5, serial: "b"))
+        let renewals = ["b", "a", ""].map { certificate(3, begins: 1 << 33, serial: $0) }
         #expect(!story.state.auth.isOfNamesake(old))
         let before = story.state.auth
-        let changes: [AuthCommand] = [.deleteUser(ann), .addUser(ann, .noPassword), .acceptCertificate(backdated)]
+        let changes: [AuthCommand] = [.deleteUser(ann), .addUser(ann, .noPassword), .acceptCertificate(accepted)]
         for change in changes { story.send(.auth(change), as: "root") }
         let decoded = try #require(CoordinationStateTests.decode(CoordinationStateTests.encode(story.state), pieces: 1))
         #expect(decoded.auth == story.state.auth)
         for auth in [story.state.auth, try #require(before.limited(by: story.state.auth))] {
-            #expect([old, backdated, new].map(auth.isOfNamesake) == [true, false, false])
+            #expect(([old, accepted] + renewals).map(auth.isOfNamesake) == [true, false, false, true, true])
         }
         story.send(.auth(.revokeCertificate(old)), as: "root")
         #expect(story.send(.auth(.acceptCertificate(old)), as: "root") == .denied(.certificateRevoked))

@@ -4,7 +4,6 @@ import json
 import shutil
 import ssl
 import subprocess
-import time
 from pathlib import Path
 
 from harness import ROOT, Lab, attempt, expect, run, skip, wait_until
@@ -323,7 +322,6 @@ def test_users_and_renewal(lab: Lab) -> None:
 
     for kind in ["user", "role"]:
         call(operator, kind, "delete", "shop")
-    deleted = time.time()
     call(operator, "cert", "issue", folder, "shop", "--grant", "new/")
     expect("a deleted user's key gets no new permissions",
            [call(user, "put", "new/a", "1").returncode == 0 for user in ["moved", f"{folder}/users/shop"]],
@@ -334,8 +332,6 @@ def test_users_and_renewal(lab: Lab) -> None:
     expect("and of those of users", "a certificate of the user" in check.stdout)
     shown = call(f"{folder}/users/shop", "check").stdout
     expect("only root sees their names", ["a user's certificate" in shown, "of the user" in shown], [True, False])
-    # Certificates have whole seconds, so one from the second of the deletion would need `cert accept`.
-    wait_until("that second has passed", lambda: time.time() > deleted + 1)
     run(lab.holdfast, "setup", folder, "--days", 730)
     for user, own in [("root", operator), ("shop", f"{folder}/users/shop")]:
         run(lab.holdfast, "cert", "issue", folder, user, "--days", 730)

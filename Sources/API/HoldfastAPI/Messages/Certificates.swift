@@ -10,13 +10,15 @@ public struct ClientCertificate: DescribedMessage {
     /// The validity, in seconds since 1970.
     public var begins: Int64 = 0
     public var ends: Int64 = 0
+    /// The attribute `serialNumber` of the subject. With it, the renewals of an accepted certificate are accepted too.
+    public var subjectSerial = ""
 
     public init() {}
 
     public static let name = "holdfast.v1.ClientCertificate"
     public static let fields: MessageFields<Self> = [
         .string(1, "user", \.user), .bytes(2, "key_hash", \.keyHash), .int64(3, "begins", \.begins),
-        .int64(4, "ends", \.ends),
+        .int64(4, "ends", \.ends), .string(5, "subject_serial", \.subjectSerial),
     ]
 }
 

@@ -81,7 +81,8 @@ private struct CertificateIssueCommand: ClientCommand {
                     error, after: "the user may have been added", "Run the command again to complete the user.")
             }
         }
-        let (folder, expires) = try directory.issue(for: user, days: days, revokes: !revoked.isEmpty)
+        let (folder, expires) = try directory.issue(
+            for: user, days: days, revokes: !revoked.isEmpty, isNewUser: !revoked.isEmpty)
         var lines = Lines("Wrote \(folder). The certificate expires on \(expires).")
         if !revoked.isEmpty { lines.add("The user is new, so the earlier certificates of this name are revoked.") }
         if let prefix {

@@ -45,10 +45,7 @@ struct CertificateRevokeCommand: ClientCommand {
             _ = try directory.issue(for: user, days: nil, revokes: true)
             let all = try directory.certificates(of: user)
             // The operator connects with the new key.
-            try await atEachSite(of: directory, context) { client in
-                try await client.revoke(all.dropLast())
-                try await client.accept(newest: all)
-            }
+            try await atEachSite(of: directory, context) { try await $0.revoke(all.dropLast()) }
             try context.write(
                 Lines(
                     "The earlier certificates of \(user) are revoked, and their connections have ended.",
@@ -94,16 +91,20 @@ struct CertificateRevokeCommand: ClientCommand {
     }
 }
 
-/// `cert accept`: for the certificate of a user whose name was deleted shortly before.
+/// `cert accept`: for the certificate of a user whose name was deleted before.
 struct CertificateAcceptCommand: ClientCommand {
     static let entry = CommandEntry(
         "accept", ["FILE"], "accept the certificate of a user that was deleted and added again",
         details: """
-            When a user is deleted, the cluster rejects all certificates for that name whose validity began earlier. That can also hit a new user with the same name,
-            because issuers date certificates back, `holdfast cert issue` by an hour. Accept a certificate only if it was issued for the new user.
+            Once a user was deleted, the cluster rejects every certificate for that name that is not accepted. Accept a certificate only if it was issued for the new user.
+
+            Its renewals are accepted too if they keep its key, or the serialNumber in its subject. `holdfast setup` keeps that number.
             """,
         examples: [.init("cert accept prod/users/shop/user.crt", "after shop was deleted and added again")]
     ) { line throws(UsageError) in CertificateAcceptCommand(path: try SnapshotPath.read(line.given)) }
+
+    private static let renewalsAreRejected =
+        "warning: the subject of this certificate has no serialNumber, so a renewal with a new key will be rejected until you accept it too. To avoid that, accept a certificate whose subject has a new serialNumber. `holdfast cert issue` writes one; with cert-manager, set spec.subject.serialNumber."
 
     let path: String
 
@@ -113,6 +114,7 @@ struct CertificateAcceptCommand: ClientCommand {
     func run(in context: CommandContext) async throws -> ExitCode {
         let certificate = try CertificateFile(ofClient: path)
         try await context.withClient { _ = try await $0.changeRepeatably(.certificatesAccept, certificate.message) }
+        if certificate.subjectSerial.isEmpty { context.note(Self.renewalsAreRejected) }
         try context.write(Lines("\(path) is accepted for the user \(certificate.user)."))
         return .done
     }
@@ -130,6 +132,7 @@ extension CertificateFile {
     fileprivate var message: ClientCertificate {
         var message = ClientCertificate()
         (message.user, message.keyHash, message.begins, message.ends) = (user, keyHash, begins, ends)
+        message.subjectSerial = subjectSerial
         return message
     }
 }
@@ -139,13 +142,13 @@ extension HoldfastClient {
         for certificate in certificates { _ = try await changeRepeatably(.certificatesRevoke, certificate.message) }
     }
 
-    /// A new certificate is backdated, so it may begin before its name was deleted.
+    /// The name may have been deleted before.
     func accept(newest certificates: [CertificateFile]) async throws(HoldfastError) {
         guard let certificate = certificates.last else { return }
         do throws(HoldfastError) {
             _ = try await changeRepeatably(.certificatesAccept, certificate.message)
         } catch {
-            // These errors do no harm: an older cluster, or one without this user, does not reject a certificate for its date.
+            // These errors do no harm: an older cluster, or one without this user, needs no acceptance.
             guard error.errorClass == .featureLevel || error.etcdError == .userNotFound else { throw error }
         }
     }

@@ -53,10 +53,12 @@ const char *copenssl_suite(const char *name);
 
 // Makes a private key on a curve such as `P-256`.
 int copenssl_new_key(const char *curve, char *text, size_t count);
-// Makes a certificate whose subject has one field. Usage and hosts are the values of the extensions for extended key usage
+// Makes a certificate whose subject has one field, and a serialNumber unless that is empty.
+// Usage and hosts are the values of the extensions for extended key usage
 // and alternative names, in DER, or empty. A CA has no usage. Without the issuer's certificate it is self-signed.
 int copenssl_issue(
-    const char *field, const char *name, const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count,
+    const char *field, const char *name, const char *subject_serial,
+    const uint8_t *usage, size_t usage_count, const uint8_t *hosts, size_t hosts_count,
     uint64_t serial, int64_t backdated, int64_t seconds, const char *key_text, const char *issuer_text, const char *issuer_key_text,
     char *text, size_t count);
 
@@ -67,7 +69,7 @@ typedef struct {
     uint8_t key_hash[32];
     size_t hosts_count;
     // Zero-terminated; empty if there is no usable one.
-    char common_name[256];
+    char common_name[256], subject_serial[256];
 } copenssl_certificate;
 
 // Reads the first certificate. Each of the three names has room for `count` bytes. The hosts are in DER.

@@ -51,7 +51,7 @@ extension MemberServer {
 extension UserCertificate {
     init(_ presented: PeerCertificate) {
         self.init(
-            of: UserName(presented.commonName), keyHash: presented.keyHash,
+            of: UserName(presented.commonName), keyHash: presented.keyHash, subjectSerial: presented.subjectSerial,
             CertificateValidity(begins: presented.begins, ends: presented.ends))
     }
 }

@@ -32,7 +32,7 @@ extension AuthService {
         guard !member.node.state.auth.isOfNamesake(certificate) else {
             throw RequestError(
                 .permissionDenied,
-                "holdfast: this certificate begins before a user with its name was deleted; if it was issued for the present user, root accepts it with: holdfast cert accept FILE"
+                "holdfast: this certificate may be that of a deleted user with the same name; if it was issued for the present user, root accepts it with: holdfast cert accept FILE"
             )
         }
         return Principal(certificate.user, at: member.node.state.auth.revision, certificateKey: certificate.key)
@@ -69,7 +69,7 @@ extension UserCertificate {
                 "holdfast: key_hash has 32 bytes, and a name has at most \(AuthLimits.nameBytesMax) bytes")
         }
         self.init(
-            of: UserName(request.user), keyHash: request.keyHash,
+            of: UserName(request.user), keyHash: request.keyHash, subjectSerial: request.subjectSerial,
             CertificateValidity(begins: request.begins, ends: request.ends))
     }
 }

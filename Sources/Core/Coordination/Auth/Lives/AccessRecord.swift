@@ -12,10 +12,10 @@ struct AccessRecord: Hashable, Sendable {
         var since = AuthRevision.none
         /// Logins with a password from before this revision have ended.
         var passwordSince = AuthRevision.none
-        /// When the name was last deleted, in seconds since 1970. Only certificates that begin later name this user.
+        /// When the name was last deleted, in seconds since 1970. Unless it is 0, a certificate must be accepted.
         var certificatesAfter: UInt64 = 0
-        /// The keys of certificates that are accepted despite `certificatesAfter`, oldest first.
-        var acceptedKeys: [UInt64] = []
+        /// Oldest first.
+        var accepted: [AcceptedCertificate] = []
         /// The validity of the certificate that began last, of those that members have seen.
         var newest = CertificateValidity(begins: 0, ends: 0)
     }
@@ -62,7 +62,7 @@ struct AccessRecord: Hashable, Sendable {
 }
 
 /// The format, in varints: valid since · forgotten through · lives: count · name, since, password since, certificates after, begin and end
-/// of the newest certificate, count and accepted keys of each · deletions: count · name and time of each · count · revoked key and end of each.
+/// of the newest certificate, count and key, holder and begin of the accepted ones · deletions: count · name and time of each · count · revoked key and end of each.
 ///
 /// Names and revoked keys are in ascending order.
 extension AccessRecord {
@@ -72,8 +72,8 @@ extension AccessRecord {
         for (user, life) in lives.sorted(by: { $0.key < $1.key }) {
             bytes.appendLengthPrefixed(user.utf8)
             append(life.since.number, life.passwordSince.number, life.certificatesAfter)
-            append(life.newest.begins, life.newest.ends, UInt64(life.acceptedKeys.count))
-            for key in life.acceptedKeys { append(key) }
+            append(life.newest.begins, life.newest.ends, UInt64(life.accepted.count))
+            for accepted in life.accepted { append(accepted.key, accepted.holder, accepted.begins) }
         }
         append(UInt64(deletions.count))
         for (user, time) in deletions.sorted(by: { $0.key < $1.key }) {
@@ -91,7 +91,11 @@ extension AccessRecord {
             let user = try reader.userName()
             var life = Life(since: AuthRevision(try reader.varint()), passwordSince: AuthRevision(try reader.varint()))
             (life.certificatesAfter, life.newest) = (try reader.unixSeconds(), try CertificateValidity(&reader))
-            for _ in 0..<(try reader.varint()) { life.acceptedKeys.append(try reader.varint()) }
+            for _ in 0..<(try reader.varint()) {
+                life.accepted.append(
+                    AcceptedCertificate(
+                        key: try reader.varint(), holder: try reader.varint(), begins: try reader.unixSeconds()))
+            }
             self[user] = life
         }
         for _ in 0..<(try reader.varint()) {

@@ -103,7 +103,7 @@ extension AuthStore {
         return changed
     }
 
-    /// The time after which the user's certificates must begin. It changes when a name is deleted and added again.
+    /// When the user's name was last deleted. It changes when a name is deleted and added again.
     func certificatesAfter(of user: UserName) -> UInt64 { record?[user].certificatesAfter ?? 0 }
 
     private func limitedRecord(by later: AccessRecord, for kept: [AuthUser]) -> AccessRecord {
@@ -114,7 +114,7 @@ extension AuthStore {
             let (life, own) = (later[user.name], record?[user.name] ?? AccessRecord.Life())
             limited[user.name] = own
             guard life.certificatesAfter > own.certificatesAfter else { continue }
-            limited[user.name] = .init(certificatesAfter: life.certificatesAfter, acceptedKeys: life.acceptedKeys)
+            limited[user.name] = .init(certificatesAfter: life.certificatesAfter, accepted: life.accepted)
         }
         // A user that was deleted and added again after the backup is not restored, but its deletion is recorded.
         let names = Set(kept.map(\.name))

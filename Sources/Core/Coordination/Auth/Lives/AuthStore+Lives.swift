@@ -46,10 +46,13 @@ extension AuthStore {
         return isRevoked
     }
 
-    /// Whether the certificate may be that of an earlier user with its name.
+    /// Whether the certificate may be that of an earlier user with its name. Its date cannot rule that out, because an
+    /// issuer may go on renewing the certificate of a deleted user.
     public func isOfNamesake(_ certificate: UserCertificate) -> Bool {
         guard let life = record?.lives[certificate.user], life.certificatesAfter > 0 else { return false }
-        return certificate.validity.begins <= life.certificatesAfter && !life.acceptedKeys.contains(certificate.key)
+        // Root is always the operator, and may have no other login with which to accept a certificate.
+        if certificate.user == .root, certificate.validity.begins > life.certificatesAfter { return false }
+        return !life.accepted.contains { $0.covers(certificate) }
     }
 
     /// Whether the certificate names an existing user, and begins later than all other known certificates of that user.
@@ -98,8 +101,13 @@ extension AuthStore {
     mutating func accept(_ certificate: UserCertificate) throws(AuthError) {
         guard self[certificate.user] != nil else { throw .userNotFound }
         guard !isRevoked(certificate.key) else { throw .certificateRevoked }
-        if isOfNamesake(certificate), let keys = record?[certificate.user].acceptedKeys {
-            record?[certificate.user].acceptedKeys = keys.suffix(AuthLimits.acceptedKeysMax - 1) + [certificate.key]
+        let new = AcceptedCertificate(
+            key: certificate.key, holder: certificate.holder, begins: certificate.validity.begins)
+        // An accepted key may come again with a holder, for the sake of its renewals.
+        if let life = record?.lives[certificate.user], life.certificatesAfter > 0,
+            !life.accepted.contains(where: { $0.holder == new.holder && $0.covers(certificate) })
+        {
+            record?[certificate.user].accepted = life.accepted.suffix(AuthLimits.acceptedKeysMax - 1) + [new]
             revision = revision.next
         }
         note(certificate)

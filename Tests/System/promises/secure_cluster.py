@@ -1,0 +1,50 @@
+"""A cluster from `setup`: whom its certificates name, and what its backups show."""
+
+import shutil
+import time
+from pathlib import Path
+
+from harness import Lab, attempt, expect, free_port, run, wait_until
+
+
+class Site:
+    """The running member m1 of the directory `prod`."""
+
+    def __init__(self, lab: Lab) -> None:
+        self.lab, self.port = lab, free_port()
+        run(lab.holdfast, "setup", "prod", "--in-place", "--members", f"m1=127.0.79.1:{self.port}")
+        self.member = lab.start("m1", lab.holdfast, "serve", "--config-file", "prod/members/m1/holdfast.yaml")
+        self("put ready yes", "cert issue prod shop --grant shop/")
+
+    def error(self, words: str, folder: str = "prod/operator", timeout: str = "60s") -> str:
+        """Empty if the command succeeds."""
+        done = attempt("bash", "-c", f'. {folder}/env && "$0" {words}', self.lab.holdfast,
+                       environment={"HOLDFAST_TIMEOUT": timeout})
+        return done.stderr or "failed" if done.returncode else ""
+
+    def __call__(self, *commands: str) -> None:
+        for words in commands:
+            expect(words, self.error(words), "")
+
+
+def test_renewal_for_a_deleted_user(lab: Lab) -> None:
+    site = Site(lab)
+    site("user delete shop")
+    # A renewal begins after the one before it, so the second begins after the deletion.
+    for _ in range(2):
+        time.sleep(2)
+        site("setup prod")
+    site("user add shop:new", "user grant-role shop shop")
+    for words in ["setup prod", "cert revoke prod/users/shop"]:
+        site(words)
+        expect(f"after {words} the folder names no user", "cert accept" in site.error("get shop/a", "prod/users/shop"))
+    site("cert accept prod/users/shop/user.crt")
+    for words in ["setup prod", "cert revoke prod/users/shop"]:
+        site(words)
+        expect(f"an accepted folder works after {words}", site.error("get shop/a", "prod/users/shop"), "")
+
+    shutil.copytree("prod", "copy", ignore=shutil.ignore_patterns("data", "backups"))
+    site("user delete shop", "role delete shop", "cert issue prod shop --grant shop/", "cert issue prod shop")
+    site("cert issue copy shop", "cert issue copy shop")
+    expect("of two renewals only that of the new user works",
+           [site.error("get shop/a", f"{home}/users/shop") == "" for home in ["prod", "copy"]], [True, False])
