@@ -104,9 +104,10 @@ extension CommandRunner {
     /// Runs `snapshot save` until it succeeds, and returns the path of the backup.
     func saveBackup(of cluster: HoldfastClient.Configuration, _ history: CommittedHistory?) async throws -> String {
         let path = "/backup-\(run.choose(below: .max))"
+        let plain = run.world.options.backupIdentity == nil ? [] : ["--recipient=none"]
         while true {
             let committed = history?.keys.last ?? 0
-            let result = try await execute("snapshot save", [path, "--timeout=10s"] + cluster.flags())
+            let result = try await execute("snapshot save", [path, "--timeout=10s"] + plain + cluster.flags())
             if result.code == 0 {
                 let revision = try StoredBackup(path).contents.revision.number
                 require(revision >= committed, "a backup at revision \(revision) lacks revision \(committed)", result)

@@ -7,9 +7,9 @@ internal import Workloads
 
 extension RunOptions {
     /// The private key of the scheduled backups; nil if they are plain.
-    var backupIdentity: AgeIdentity? {
-        has(.encryptedBackups) ? try? AgeIdentity(secret: [UInt8](repeating: 7, count: 32)) : nil
-    }
+    var backupIdentity: AgeIdentity? { has(.encryptedBackups) ? try? Self.keyOfMembers() : nil }
+
+    static func keyOfMembers() throws -> AgeIdentity { try AgeIdentity(secret: [UInt8](repeating: 7, count: 32)) }
 }
 
 extension Operator {

@@ -72,7 +72,7 @@ import TimeTestKit
 
     @Test(arguments: [("-", "standard output"), ("backup.db.age", "--recipient")])
     func `a backup is not saved under a name that promises something else`(file: String, advice: String) async {
-        let result = await TestShell(endpoint: "127.0.0.1:1").run("snapshot", "save", file)
+        let result = await TestShell(endpoint: "127.0.0.1:1").run("snapshot", "save", file, "--recipient=none")
         #expect(result.code == 2 && result.errors.contains(advice))
     }
 }

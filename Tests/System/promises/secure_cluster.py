@@ -48,3 +48,19 @@ def test_renewal_for_a_deleted_user(lab: Lab) -> None:
     site("cert issue copy shop", "cert issue copy shop")
     expect("of two renewals only that of the new user works",
            [site.error("get shop/a", f"{home}/users/shop") == "" for home in ["prod", "copy"]], [True, False])
+
+
+def test_saved_backup_is_encrypted(lab: Lab) -> None:
+    site = Site(lab)
+    site("put key swordfish", "snapshot save saved.db", "snapshot save saved.age",
+         "snapshot save plain.db --recipient none")
+    expect("only the backup that was asked for is plain",
+           [b"swordfish" in Path(file).read_bytes() for file in ["saved.db", "saved.age", "plain.db"]],
+           [False, False, True])
+    site.member.stop()
+    shutil.rmtree("prod/members/m1/data/member")
+    settings = "--config-file prod/members/m1/holdfast.yaml"
+    expect("a restore asks for the key", "--identity" in site.error(f"snapshot restore saved.db {settings}"))
+    site(f"snapshot restore saved.db {settings} --identity prod/authority/backup.key")
+    lab.start("restored", lab.holdfast, "serve", *settings.split())
+    site("get key | grep swordfish")

@@ -70,6 +70,8 @@ public struct ClusterOverview: DescribedMessage {
     public var next: [UInt8] = []
     /// The revision of the last erasure; 0 if there was none.
     public var erasureRevision: Int64 = 0
+    /// The public keys to which this member encrypts its backups. Only the role root gets them.
+    public var backupRecipients: [String] = []
 
     public init() {}
 
@@ -80,7 +82,7 @@ public struct ClusterOverview: DescribedMessage {
         .messages(6, "traffic", \.traffic), .messages(7, "events", \.events), .string(8, "user", \.user),
         .uint64(9, "unix_seconds", \.unixSeconds), .bool(10, "write_outage", \.writeOutage),
         .string(11, "leader_reason", \.leaderReason), .bool(12, "exact", \.exact), .bytes(13, "next", \.next),
-        .int64(14, "erasure_revision", \.erasureRevision),
+        .int64(14, "erasure_revision", \.erasureRevision), .strings(15, "backup_recipients", \.backupRecipients),
     ]
 }
 

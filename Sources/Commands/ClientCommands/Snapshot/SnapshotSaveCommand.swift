@@ -17,7 +17,8 @@ package struct SnapshotSaveCommand: ClientCommand {
     private static let rescue = Flag(
         "rescue", "without a quorum, save the newest state that a member has; FILE must not exist")
     package static let recipient = Flag(
-        "recipient", .text("KEY,…"), "encrypt the backup to these public keys of age"
+        "recipient", .text("KEY,…"),
+        "encrypt the backup to these public keys of age; none for a plain backup (default: the member's --backup-recipient)"
     ).repeatable
 
     package static let entry: CommandEntry = {
@@ -36,9 +37,8 @@ package struct SnapshotSaveCommand: ClientCommand {
             guard file != "-" else {
                 throw line.problem("a backup cannot go to standard output: name a file, or ./- for one called -")
             }
-            guard !file.lowercased().hasSuffix(".age") || !recipients.isEmpty else {
-                throw line.problem(
-                    "\(UsageError.quoted(file)) would not be encrypted: add --recipient, or use a name without .age")
+            guard !file.lowercased().hasSuffix(".age") || recipients?.isEmpty != true else {
+                throw line.problem(notEncrypted(file))
             }
             return SnapshotSaveCommand(
                 file: file, ignoresAlarm: try line.has(Self.ignoresAlarm), isRescue: try line.has(rescue),
@@ -51,8 +51,13 @@ package struct SnapshotSaveCommand: ClientCommand {
         return entry
     }()
 
-    private static func recipients(in given: GivenArguments) throws(UsageError) -> [AgeRecipient] {
-        guard let text = try given.value(of: recipient) else { return [] }
+    private static func notEncrypted(_ file: String) -> String {
+        "\(UsageError.quoted(file)) would not be encrypted: give keys with --recipient, or use a name without .age"
+    }
+
+    private static func recipients(in given: GivenArguments) throws(UsageError) -> [AgeRecipient]? {
+        guard let text = try given.value(of: recipient) else { return nil }
+        guard text != "none" else { return [] }
         guard !text.hasPrefix(","), !text.hasSuffix(","), !text.contains(",,") else {
             throw given.problem("--recipient: one of the keys is empty")
         }
@@ -89,7 +94,8 @@ package struct SnapshotSaveCommand: ClientCommand {
     let file: String
     let ignoresAlarm: Bool
     let isRescue: Bool
-    let recipients: [AgeRecipient]
+    /// Nil for those of the member.
+    let recipients: [AgeRecipient]?
 
     func run(in context: CommandContext) async throws -> ExitCode {
         // Nothing shows that a rescue is newer than another backup: changes of users take no revision.
@@ -169,7 +175,28 @@ package struct SnapshotSaveCommand: ClientCommand {
         throw failure
     }
 
+    /// A member that encrypts its own backups gets no plain one by default. etcd and release 0.3.0 name no keys.
+    private func recipients(of client: HoldfastClient) async throws -> [AgeRecipient] {
+        if let recipients { return recipients }
+        var keys: [String] = []
+        do throws(HoldfastError) {
+            keys = try await client.ask(.inspectCluster, InspectRequest()).backupRecipients
+        } catch {
+            guard error.code == .unsupported else { throw error }
+        }
+        guard !keys.isEmpty else {
+            guard file.lowercased().hasSuffix(".age") else { return [] }
+            throw CommandError("\(Self.notEncrypted(file)).\nNothing was changed.")
+        }
+        do throws(AgeError) { return try AgeRecipient.list(keys.joined(separator: ",")) } catch {
+            throw CommandError(
+                "cannot encrypt to the member's --backup-recipient: \(error). For a plain backup, add --recipient none.\nNothing was changed."
+            )
+        }
+    }
+
     private func download(with client: HoldfastClient, _ options: ClientOptions, isUnproved: Bool) async throws {
+        let recipients = try await recipients(of: client)
         try await withThrowingTaskGroup(of: Void.self) { race in
             race.addTask {
                 try await BackupOutput.write(to: file, for: recipients) {

@@ -1,3 +1,4 @@
+internal import Age
 internal import Coordination
 internal import Determinism
 internal import EtcdAPI
@@ -129,6 +130,7 @@ final class ClusterReporter: MemberPart {
         (overview.traffic, overview.events) = (observer.traffic, observer.events)
         overview.unixSeconds = Clocks.realtime() / 1_000_000_000
         (overview.exact, overview.leaderReason) = (request.exact, node.leaderMove.map(describe) ?? "")
+        if isForRoot { overview.backupRecipients = settings.backups?.recipients.map { "\($0)" } ?? [] }
         var rollCall = request.exact ? RollCall(continuing: request.from, at: id, now: loop.now) : nil
         if rollCall?.requiredIndex == 0, let leader = node.raft.leader {
             let index =

@@ -87,18 +87,19 @@ extension CommandWorkload {
     /// D1 and D2: the file has a whole state, and one that is current unless it is a rescue.
     func saveSnapshot(_ worker: Worker) async throws {
         let identity = try AgeIdentity(secret: [UInt8](repeating: 9, count: 32))
-        let encryption = worker.pickFlags([], ["--recipient", "\(identity.recipient)"])
+        let encryption = worker.pickFlags([], ["--recipient=none"], ["--recipient", "\(identity.recipient)"])
+        let (isPlain, identities) = (encryption.count == 1, [identity, try RunOptions.keyOfMembers()])
         let isRescue = !worker.pickFlags([], [], [], ["--rescue"]).isEmpty
         // A rescue replaces no file, and no backup replaces an encrypted one.
-        let path = isRescue || !encryption.isEmpty ? "/backup-\(worker.draw(below: 1 << 30))" : "/backup"
+        let path = isRescue || !isPlain ? "/backup-\(worker.draw(below: 1 << 30))" : "/backup"
         let flags =
             encryption + (isRescue ? ["--rescue"] : [])
             + worker.pickFlags([], ["--timeout=20", "--dial-timeout=2s"], ["--ignore-alarm"])
         let call = CommandLineCall(["snapshot", "save", path] + flags, formats: [.simple]) {
             [host] window, result in
             guard !result.output.isEmpty else { return [.failed] }
-            guard encryption.isEmpty || (try? StoredBackup(path)) == nil,
-                let state = try? StoredBackup(path, identities: [identity]).contents.state
+            guard encryption.isEmpty || isPlain == ((try? StoredBackup(path)) != nil),
+                let state = try? StoredBackup(path, identities: identities).contents.state
             else { return [] }
             if let difference = window.history?.difference(ofBackup: state) {
                 host.violate(.oneState, "the file of `snapshot save` \(difference)")
