@@ -177,7 +177,7 @@ PARTS = [
     Part("recipes", tests("operations/recipes/suite.py"), after=RELEASE, minutes=60,
          needs=["etcd", "etcdctl", "openssl", "strace", "ip"]),
     Part("second-site", tests("operations/second_site.py"), GATE, after=RELEASE, needs=[*ETCD, "openssl"],
-         short=["users_are", "alive", "planted", "with_a_ttl"]),
+         short=["users_are", "alive", "planted", "with_a_ttl", "no_grant"]),
     Part("drill", tests("operations/drill.py"), after=RELEASE, needs=["openssl", "ip"]),
     Part("names", tests("operations/names.py"), GATE, after=RELEASE, needs=["ip"]),
     Part("cluster", tests("operations/cluster.py"), GATE, after=RELEASE, needs=["etcdctl", "ip"]),

@@ -162,6 +162,8 @@ final class MirrorCopy {
         #endif
         if let rules {
             try await requireFit(of: rules)
+            // A takeover uses new permissions only if the copy has reached this revision.
+            try await report(sourceRevision: try await source.position())
             try await send(rules)
             claimed.authenticates = claimed.authenticates || rules.auth.isEnabled
             claimed.mirrorsUsers = rules.auth.isEnabled

@@ -61,7 +61,7 @@ extension Operator {
             run.violate(.permission, "the takeover has changed authentication")
         }
         world.restartClients(atSecondSite: true)
-        try await goOn(with: copy, from: [firstHistory, world.history])
+        try await goOn(with: copy, from: [firstHistory, world.history], isTakeover: true)
         try await firstCopy?.check()
         try await sleep(for: .seconds(8))
     }

@@ -64,12 +64,12 @@ struct Operator: Sendable {
     /// Reads the cluster that serves now, and lets the clients go on with it.
     ///
     /// - Parameter sources: the cluster must begin with the whole state of one of them, at the revision of the copy.
-    func goOn(with named: RecoveredCopy, from sources: [CommittedHistory?]) async throws {
+    func goOn(with named: RecoveredCopy, from sources: [CommittedHistory?], isTakeover: Bool = false) async throws {
         var copy = named
         let all = try await world.withRecoveredCluster { try await $0.list(.all, withValues: false) }
         if let successor = world.history(at: try world.configuration().endpoints) {
             expectOne(of: sources, "the cluster from revision \(copy.revision)") {
-                $0.difference(ofSuccessor: successor, from: copy.revision.number)
+                $0.difference(ofSuccessor: successor, from: copy.revision.number, isTakeover: isTakeover)
             }
         }
         copy.keys = Dictionary(uniqueKeysWithValues: all.content.map { ($0.key, $0.modified) })

@@ -265,6 +265,36 @@ def test_no_takeover_while_a_backlog_is_copied(lab: Lab) -> None:
     expect("a wrong --from does not open both sites", "still responds" in done.stderr)
 
 
+def test_no_grant_is_ahead_of_its_keys(lab: Lab) -> None:
+    first, second = lab.member("--bcrypt-cost", "4").start(), lab.member().start()
+    protect(first, "secret")
+
+    def as_root(*commands: str) -> None:
+        for words in commands:
+            holdfast(first, f"{words} --user root:secret")
+
+    as_root("user add ann:old", "role add team", "user grant-role ann team", "role grant-permission team read kept",
+            "role grant-permission team read revoked", "put deleted swordfish")
+    stopped = mirror(lab, first, second, "--user", "root:secret")
+    wait_for_revision(second, first.put("kept"))
+    stopped.stop()
+    for number in range(200):
+        first.put(str(number), "v" * 100_000)
+    as_root("del deleted", "role grant-permission team read deleted", "role revoke-permission team revoked",
+            "user passwd ann --new-user-password new")
+    with slow_link(first, 100_000) as link:
+        lagging = lab.start("again", lab.holdfast, "mirror", "start", "--from", link, "--to", second.url,
+                            "--user", "root:secret", *TIMEOUT)
+        wait_until("the users have arrived", lambda: rejection(second.log_in, "ann", "new") == "accepted")
+        lagging.stop()
+    second.kill()
+    second.launch("--force-new-cluster").process.wait_for_output("keeps its copy")
+    expect("it takes over", at_second(second, "takeover", "--force", "--user", "root:secret", *TIMEOUT).returncode, 0)
+    second.log_in("ann", "new")
+    expect("the removal counts, and the grant does not",
+           [rejection(second.get, key) == "accepted" for key in ["kept", "revoked", "deleted"]], [True, False, False])
+
+
 def test_takeover_during_a_new_copy(lab: Lab) -> None:
     first, second = lab.member().start(), lab.member().start()
     following = mirror(lab, first, second)

@@ -83,6 +83,7 @@ extension CoordinationState {
     /// users until the takeover.
     mutating func protect(_ copy: inout MigrationCopy, by rules: AccessRules) {
         let followed = copy.users(of: rules, beside: auth)
+        if allows(.accessRecord) { copy.keepEarlierUsers(before: rules.auth) }
         copy.rules = rules
         guard allows(.accessRecord) else { return }
         #if Mutations
@@ -133,6 +134,8 @@ extension MigrationCopy {
     }
 
     func rules(forTakeoverOf own: AuthStore) -> AccessRules? {
-        rules.map { AccessRules(auth: users(of: $0, beside: own), quotas: $0.quotas, audited: $0.audited) }
+        guard let rules else { return nil }
+        let ofKeys = earlierUsers.first { $0.until > complete }.map { AccessRules(auth: $0.auth) } ?? rules
+        return AccessRules(auth: users(of: ofKeys, beside: own), quotas: rules.quotas, audited: rules.audited)
     }
 }

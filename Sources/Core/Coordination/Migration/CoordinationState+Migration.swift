@@ -101,6 +101,7 @@ extension CoordinationState {
                 report.details?.longestHoldMilliseconds = max(earlier, details.longestHoldMilliseconds)
             }
             copy.mirror = copy.newKeys == nil ? MirrorState(report, at: now) : copy.mirror?.aged(by: report, at: now)
+            copy.dropOutdatedUsers()
             // A takeover keeps no history.
             if copy.complete > .zero { copy.keys.compact(to: copy.complete) }
         case .compact(let revision): copy.keys.compact(to: revision)

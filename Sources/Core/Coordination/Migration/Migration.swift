@@ -60,6 +60,8 @@ public struct MigrationCopy: Sendable {
     var rules: AccessRules?
     /// Whether the cluster has the users and roles of these rules already, because it had no authentication of its own.
     var lendsUsers = false
+    /// Oldest first.
+    var earlierUsers: [EarlierUsers] = []
 
     public var view: StoreView { keys.view }
 
@@ -74,8 +76,8 @@ public struct MigrationCopy: Sendable {
 }
 
 /// The section of a snapshot: 1 · source · revision for a finished migration, otherwise
-/// flags (2 has rules, 4 has a new copy, 8 lends its users) · source · attempt · steps · complete · revision and order of the last version · the same for the new copy
-/// · tables · rules · for a mirror its state. The copied keys take the place of the store, and those of a new copy follow as a second store.
+/// flags (2 has rules, 4 has a new copy, 8 lends its users, 16 has earlier users) · source · attempt · steps · complete · revision and order of the last version · the same for the new copy
+/// · tables · rules · count and earlier users · for a mirror its state. The copied keys take the place of the store, and those of a new copy follow as a second store.
 extension Migration {
     func encode() -> [UInt8] {
         var bytes: [UInt8] = []
@@ -83,7 +85,8 @@ extension Migration {
         case .finished(let source, let revision):
             for field in [1, source, UInt64(revision.number)] { bytes.appendVarint(field) }
         case .copying(let copy):
-            let flags: UInt64 = (copy.rules == nil ? 0 : 2) | (copy.newKeys == nil ? 0 : 4) | (copy.lendsUsers ? 8 : 0)
+            var flags: UInt64 = (copy.rules == nil ? 0 : 2) | (copy.newKeys == nil ? 0 : 4) | (copy.lendsUsers ? 8 : 0)
+            if !copy.earlierUsers.isEmpty { flags |= 16 }
             for field in [flags, copy.source, copy.attempt, copy.steps, UInt64(copy.complete.number)] {
                 bytes.appendVarint(field)
             }
@@ -93,6 +96,8 @@ extension Migration {
             }
             bytes.appendLengthPrefixed(copy.tables)
             if let rules = copy.rules { bytes.appendLengthPrefixed(rules.encode()) }
+            if !copy.earlierUsers.isEmpty { bytes.appendVarint(UInt64(copy.earlierUsers.count)) }
+            for users in copy.earlierUsers { users.encode(to: &bytes) }
             copy.mirror?.encode(to: &bytes)
         }
         return bytes
@@ -100,7 +105,7 @@ extension Migration {
 
     /// A copy has no keys until `MigrationCopy.with(_:)`.
     init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
-        let (kind, source) = (try reader.flags(15), try reader.varint())
+        let (kind, source) = (try reader.flags(31), try reader.varint())
         guard kind & 1 == 0 else {
             guard kind == 1 else { throw CommandReader.Malformed() }
             self = .finished(source: source, revision: try reader.revision(atLeast: .initial))
@@ -118,6 +123,11 @@ extension Migration {
         if kind & 2 != 0 {
             guard let rules = AccessRules(decoding: try reader.bytes()) else { throw CommandReader.Malformed() }
             copy.rules = rules
+        }
+        if kind & 16 != 0 {
+            let count = try reader.varint()
+            guard (1...UInt64(EarlierUsers.countMax)).contains(count) else { throw CommandReader.Malformed() }
+            for _ in 0..<count { copy.earlierUsers.append(try EarlierUsers(&reader)) }
         }
         if !reader.cursor.isAtEnd { copy.mirror = try MirrorState(&reader) }
         guard copy.newKeys == nil || (copy.mirror != nil && copy.isComplete) else { throw CommandReader.Malformed() }

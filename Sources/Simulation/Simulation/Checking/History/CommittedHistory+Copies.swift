@@ -17,7 +17,12 @@ extension CommittedHistory {
     }
 
     /// How the first state of a recovered cluster differs from this cluster's state at `revision`; nil if it does not.
-    package func difference(ofSuccessor other: CommittedHistory, from revision: Int64) -> String? {
+    ///
+    /// - Parameter isTakeover: a mirror that lags does not know in which revision access was added, so it may lack some
+    ///   that is older than its keys.
+    package func difference(ofSuccessor other: CommittedHistory, from revision: Int64, isTakeover: Bool = false)
+        -> String?
+    {
         guard revision >= keys.first else { return nil }
         let kept = other.leases(at: other.firstMoment)
         let keepsLeases = kept.contains { other.lease($0, at: other.firstMoment)?.endsWithKeys == false }
@@ -28,7 +33,8 @@ extension CommittedHistory {
         let (found, source) = (first.compactMap(Self.lasting), expected.compactMap(Self.lasting))
         let rules = other.permissions.last { $0.moment <= other.firstMoment }?.model
         return Self.difference(found, source) ?? rules.flatMap {
-            difference(ofRules: $0, from: moments(at: revision).lowerBound, mayBeLimited: true)
+            isTakeover && isHeldBack($0, at: revision)
+                ? nil : difference(ofRules: $0, from: moments(at: revision).lowerBound, mayBeLimited: true)
         }
             ?? difference(ofQuotas: other.quotas.versions[0]) ?? repeatedAuthRevision(in: other)
             ?? difference(ofTimesLeft: other, from: revision)
@@ -102,6 +108,15 @@ extension CommittedHistory {
             models.contains { $0.hasSameRules(as: rules, ignoringRevision: true) }
             || (mayBeLimited && models.indices.contains { rules.isLimited(from: models[$0], by: models[$0...]) })
         return isKnown ? nil : "has users and roles that its source did not have"
+    }
+
+    /// Whether these are earlier users and roles that lack only access which was revoked since, and that allow no more
+    /// than those of some moment from `revision` on.
+    private func isHeldBack(_ rules: PermissionModel, at revision: Int64) -> Bool {
+        let (models, moment) = (permissions.map(\.model), moments(at: revision).lowerBound)
+        let first = permissions.lastIndex { $0.moment <= moment } ?? 0
+        return models[first...].contains { rules.allowsNoMore(than: $0) }
+            && (0..<first).contains { rules.isLimited(from: models[$0], by: models[$0...]) }
     }
 
     /// Keys that a recovery may rewrite: those that depend on the end of leases, or on cluster time.
