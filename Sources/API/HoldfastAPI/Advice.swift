@@ -9,6 +9,8 @@ package enum Advice {
     package static let tlsPrefix = "TLS: "
     /// The prefix of the problems of a member whose recorded address is not its own.
     package static let peerURLsPrefix = "peer URLs: "
+    /// The error for every call with a revoked certificate.
+    package static let revokedCertificate = "this certificate is revoked; use a new one"
     /// A member that is further behind than this many entries is reported.
     package static let entriesBehindMax: UInt64 = 1_000
     /// A store that has reached this percentage of its quota is reported.

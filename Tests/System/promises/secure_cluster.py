@@ -64,3 +64,23 @@ def test_saved_backup_is_encrypted(lab: Lab) -> None:
     site(f"snapshot restore saved.db {settings} --identity prod/authority/backup.key")
     lab.start("restored", lab.holdfast, "serve", *settings.split())
     site("get key | grep swordfish")
+
+
+def test_revoked_certificate_of_the_mirror(lab: Lab) -> None:
+    site = Site(lab)
+    second = f"https://127.0.79.2:{site.port}"
+    site(f"setup prod --site west --members w1=127.0.79.2:{site.port}", "cert issue prod root")
+    shutil.copytree("prod/operator", "mirror")
+    site("cert issue prod root")
+    # Outside the directory of `setup`, `cert revoke` knows only the first site.
+    shutil.copytree("prod/operator", "own")
+    lab.start("w1", lab.holdfast, "serve", "--config-file", "prod/members/w1/holdfast.yaml")
+    flags = f"--to {second} --dest-cacert $HOLDFAST_CACERT --dest-cert $HOLDFAST_CERT " \
+        "--dest-key $HOLDFAST_CERT_KEY"
+    mirror = lab.start("mirror", "bash", "-c", f'. mirror/env && exec "$0" mirror start --from $HOLDFAST_ENDPOINTS '
+                       f"--timeout 60s {flags}", lab.holdfast)
+    mirror.wait_for_output("following")
+    expect("it is revoked", site.error("cert revoke mirror/user.crt", "own"), "")
+    expect("the mirror ends", mirror.exit_code(), 1)
+    site(f"mirror takeover --force {flags}")
+    expect("the second site rejects it", "is revoked" in site.error(f"get ready --endpoints {second}", "mirror"))

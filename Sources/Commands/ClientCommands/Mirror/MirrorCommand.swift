@@ -134,8 +134,9 @@ struct MirrorCommand: TwoClusterCommand {
                 let observer = MirrorObserver(note: { context.note($0) }, showProgress: { context.showProgress($0) })
                 try await context.withClient(of: sourceEndpoints) { source in
                     try await context.interruption.cancelling { [options] in
-                        do { try await site.follow(source, options, observer) } catch let error as HoldfastError {
-                            if error.isWrongPassword { context.note(Self.newPassword) }
+                        do { try await site.follow(source, options, observer) } catch {
+                            if (error as? HoldfastError)?.isWrongPassword == true { context.note(Self.newPassword) }
+                            if !Task.isCancelled { await copyOwnRevocation(to: target, context) }
                             throw error
                         }
                     }
@@ -161,8 +162,31 @@ struct MirrorCommand: TwoClusterCommand {
         }
     }
 
+    /// The first site rejects this command before it can read that its own certificate is revoked. So the error itself is copied.
+    private func copyOwnRevocation(to target: HoldfastClient, _ context: CommandContext) async {
+        guard let path = context.options.security.certificateFile, let own = try? CertificateFile(path) else { return }
+        do {
+            // A new connection, because an earlier one may have had another certificate.
+            try await context.withClient(of: sourceEndpoints) { _ = try await $0.status() }
+            return
+        } catch {
+            guard (error as? HoldfastError)?.isRevokedCertificate == true,
+                (try? CertificateFile(path))?.keyHash == own.keyHash
+            else { return }
+        }
+        do throws(HoldfastError) { try await target.revoke([own]) } catch {
+            // The revocation ends the connection that asks for it, if that has the same certificate.
+            guard error.isRevokedCertificate else {
+                return context.note(
+                    "the first site has revoked \(path), and it may still work at the second site: \(error.message). Run `holdfast cert revoke` there."
+                )
+            }
+        }
+        context.note("the first site has revoked \(path), so it is now revoked at the second site too")
+    }
+
     private static let newPassword =
-        "A new password of this command's user is not copied, so the second site still accepts the old one. If it has changed, set it there too with `holdfast user passwd`."
+        "A new password of this command's user is not copied, so the second site still accepts the old one. If it has changed, set it there too with `holdfast user passwd`. If the user was deleted, start the mirror as another user."
 
     private static let otherCA =
         "this command has no certificate of the first site's CA for the second site. Unless that trusts the CA, a takeover locks out the clients with certificates: see `holdfast setup --site`"
@@ -224,5 +248,11 @@ struct MirrorCommand: TwoClusterCommand {
             table: TextTable(
                 ["revision", "kept through", "known lost", "lag"],
                 [["\(done.revision)", "\(done.keptThrough)", "\(lost)", lag]]))
+    }
+}
+
+extension HoldfastError {
+    fileprivate var isRevokedCertificate: Bool {
+        code == .permissionDenied && message.contains(Advice.revokedCertificate)
     }
 }

@@ -73,7 +73,7 @@ struct CertificateRevokeCommand: ClientCommand {
         return .done
     }
 
-    /// A mirror may not copy the revocation, because it may have logged in with that key.
+    /// The mirror that would copy the revocation may not be running.
     private func atEachSite(
         of directory: SetupDirectory?, _ context: CommandContext, _ change: (HoldfastClient) async throws -> Void
     ) async throws {

@@ -10,7 +10,8 @@ extension AuthService {
         [
             Route(.certificatesRevoke) { [self] request, call throws(RequestError) in
                 let certificate = try UserCertificate(request)
-                guard certificate.key != call.certificate?.key else {
+                // A mirror copies the revocation of its own certificate.
+                guard certificate.key != call.certificate?.key || member.isMigrating else {
                     throw RequestError(
                         .failedPrecondition,
                         "holdfast: this connection uses that certificate; issue a new one, and revoke the old one with it"

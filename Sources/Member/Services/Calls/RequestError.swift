@@ -182,7 +182,7 @@ extension RequestError {
                 "holdfast: the cluster has its maximum of \(AuthLimits.tokensMax) auth tokens; retry when some have expired",
                 .wait
             )
-        case .certificateRevoked: self.init(.permissionDenied, "holdfast: this certificate is revoked; use a new one")
+        case .certificateRevoked: self.init(.permissionDenied, "holdfast: \(Advice.revokedCertificate)")
         case .tooManyRevocations:
             self.init(
                 .resourceExhausted,
