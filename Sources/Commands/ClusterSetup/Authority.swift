@@ -96,9 +96,9 @@ struct Authority {
         try SetupFile(home, "\(name).key").write(key)
     }
 
-    /// Members read the revocation lists with the CAs, so they need no further setting. etcd's clients would reject such a file.
+    /// Members and clients read the revocation lists with the CAs, so they need no further setting.
     func writeTrusted(in folder: String, forMember: Bool) throws {
-        let lists = forMember ? try revocations.blocks("X509 CRL") : []
+        let lists = try revocations.blocks("X509 CRL").map { forMember ? $0 : CredentialText.line(ofRevocations: $0) }
         try SetupFile(folder, "\(name).crt").write(certificates + lists.joined())
     }
 

@@ -60,7 +60,7 @@ extension SetupDirectory {
         return ("\(path)/\(Inventory.folder(ofUser: user))", String(SetupTime.day(end)))
     }
 
-    /// Gives a member new keys, and revokes its earlier certificates for peers.
+    /// Gives a member new keys, and revokes its earlier certificates.
     package func replaceKeys(ofMember name: String) throws {
         let lock = try DirectoryLock(Directory.open(path), name: ".lock")
         try check(user: name)
@@ -68,9 +68,11 @@ extension SetupDirectory {
             throw SetupError(unchanged: "\(name) is not on the list of members.")
         }
         let earlier = try inventory.copies(of: "members/\(name)", named: "peer")
+        let forClients = try inventory.copies(of: "members/\(name)", named: "server")
         try keepRevocations()
         try issue(for: member, days: daysOfMembers())
         try revoke(earlier, by: peerCA(ofMember: name))
+        try revoke(forClients, by: clients)
         _ = consume lock
     }
 
@@ -97,6 +99,10 @@ extension SetupDirectory {
         for member in plan.members where [clients.name, member.peerCA].contains(authority.name) {
             let folder = "\(path)/members/\(member.name)"
             if try Directory.exists(folder) { try authority.writeTrusted(in: folder, forMember: true) }
+        }
+        for user in authority.name == clients.name ? ["root"] + inventory.users : [] {
+            let folder = "\(path)/\(Inventory.folder(ofUser: user))"
+            if try Directory.exists(folder) { try authority.writeTrusted(in: folder, forMember: false) }
         }
     }
 }

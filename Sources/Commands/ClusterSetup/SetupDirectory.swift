@@ -264,6 +264,7 @@ package struct SetupDirectory {
         try keepRevocations()
         for member in removed {
             try peers[member.peerCA]?.revoke(inventory.copies(of: "members/\(member.name)", named: "peer"))
+            try clients.revoke(inventory.copies(of: "members/\(member.name)", named: "server"))
         }
         for name in Set(plan.members.map(\.peerCA)) where peers[name] == nil {
             // A site that was given up has left its CA.

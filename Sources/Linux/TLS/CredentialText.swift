@@ -43,6 +43,31 @@ package struct CredentialText {
 
     var hasRevocations: Bool { contains("X509 CRL-----") }
 
+    /// Begins a line of a CA file that has a revocation list in base64. etcd's clients skip such a line, and would
+    /// reject the file if the list were in PEM.
+    private static let revocationsMark = "holdfast-crl: "
+
+    /// That line for a revocation list in PEM.
+    package static func line(ofRevocations list: String) -> String {
+        revocationsMark + list.split(separator: "\n").filter { !$0.hasPrefix("-----") }.joined() + "\n"
+    }
+
+    /// The revocation lists of such lines, in PEM.
+    @_optimize(none)
+    var revocationsOfLines: [UInt8] {
+        guard contains("holdfast-crl: ") else { return [] }
+        var lists: [UInt8] = []
+        for line in bytes.split(separator: 10) where line.starts(with: Self.revocationsMark.utf8) {
+            lists += "-----BEGIN X509 CRL-----\n".utf8
+            for start in stride(from: line.startIndex + Self.revocationsMark.utf8.count, to: line.endIndex, by: 64) {
+                lists += line[start...].prefix(64)
+                lists.append(10)
+            }
+            lists += "-----END X509 CRL-----\n".utf8
+        }
+        return lists
+    }
+
     private static func isBinary(_ bytes: [UInt8]) -> Bool {
         bytes.first == 0x30 && bytes.dropFirst().first ?? 0 >= 0x80
     }

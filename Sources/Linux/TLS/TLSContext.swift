@@ -189,9 +189,10 @@ public final class TLSContext {
                 if let trusted = kept?.trusted { trusted } else { try CredentialText(file, .certificates) }
             loaded.trusted = authorities
             // As in OpenSSL's own CA files, revocation lists may follow the certificates.
-            let bytes = authorities.bytes
+            let (bytes, lists) = (authorities.bytes, authorities.revocationsOfLines)
             guard copenssl_context_trust(raw, bytes, bytes.count) == 1,
-                !authorities.hasRevocations || copenssl_context_revoke(raw, bytes, bytes.count) == 1
+                !authorities.hasRevocations || copenssl_context_revoke(raw, bytes, bytes.count) == 1,
+                lists.isEmpty || copenssl_context_revoke(raw, lists, lists.count) == 1
             else { throw TLSError("\(file): \(TLSError.last())") }
         } else if copenssl_context_trust(raw, nil, 0) != 1 {
             throw TLSError("cannot load the system's CA certificates: \(TLSError.last())")

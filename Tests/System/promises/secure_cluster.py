@@ -1,10 +1,13 @@
 """A cluster from `setup`: whom its certificates name, and what its backups show."""
 
+import asyncio
 import shutil
 import time
 from pathlib import Path
 
-from harness import Lab, attempt, expect, free_port, run, wait_until
+from holdfast_client import AsyncClient, Client, HoldfastError, Settings
+
+from harness import Lab, attempt, expect, free_port, run
 
 
 class Site:
@@ -84,3 +87,44 @@ def test_revoked_certificate_of_the_mirror(lab: Lab) -> None:
     expect("the mirror ends", mirror.exit_code(), 1)
     site(f"mirror takeover --force {flags}")
     expect("the second site rejects it", "is revoked" in site.error(f"get ready --endpoints {second}", "mirror"))
+
+
+def python_errors(endpoint: str, folder: str) -> list[str]:
+    """Of the blocking client and that for asyncio."""
+    settings = Settings(endpoint, user="shop", password="pw", cacert=f"{folder}/client-ca.crt",
+                        cert=f"{folder}/user.crt", cert_key=f"{folder}/user.key", timeout=5)
+
+    def read() -> None:
+        with Client(settings) as client:
+            client.get("shop/key")
+
+    async def read_in_loop() -> None:
+        async with AsyncClient(settings) as client:
+            await client.get("shop/key")
+
+    errors = []
+    for call in [read, lambda: asyncio.run(read_in_loop())]:
+        try:
+            call()
+        except HoldfastError as error:
+            errors.append(str(error))
+    return errors
+
+
+def test_revoked_key_of_a_member(lab: Lab) -> None:
+    site = Site(lab)
+    shop, endpoint = "prod/users/shop", f"https://127.0.79.1:{site.port}"
+    site("user passwd shop --new-user-password pw")
+    site.member.stop()
+    shutil.copytree("prod/members/m1", "leaked")
+    Path("thief.yaml").write_text(Path("prod/members/m1/holdfast.yaml").read_text().replace("prod/members/m1", "leaked"))
+    site("cert revoke prod/members/m1", "cert revoke prod/members/m1")
+    thief = lab.start("thief", lab.holdfast, "serve", "--config-file", "thief.yaml")
+    # This also waits for the start.
+    run("etcdctl", "get", "shop/key", "--endpoints", endpoint, "--cacert", f"{shop}/client-ca.crt", "--cert",
+        f"{shop}/user.crt", "--key", f"{shop}/user.key", "--command-timeout", "60s", "--dial-timeout", "60s")
+    errors = [site.error("get shop/key", shop, "5s"), *python_errors(endpoint, shop)]
+    expect(f"each client rejects the old key: {errors}", ["revoked" in error for error in errors], [True] * 3)
+    thief.stop()
+    lab.start("m1", lab.holdfast, "serve", "--config-file", "prod/members/m1/holdfast.yaml")
+    expect("and accepts the new one", (site.error("get shop/key", shop), python_errors(endpoint, shop)), ("", []))

@@ -157,8 +157,13 @@ def _tls(authorities: str, certificate: str, key: str, skips_verification: bool)
     # It takes long to import, so only a client with TLS does that.
     import ssl
 
+    from . import _revocations
+
     try:
         context = ssl.create_default_context(cafile=authorities or None)
+        # A pipe cannot be read again.
+        if os.path.isfile(authorities) and not skips_verification:
+            _revocations.honour(context, authorities)
         if certificate:
             context.load_cert_chain(certificate, key or None)
     except OSError as error:

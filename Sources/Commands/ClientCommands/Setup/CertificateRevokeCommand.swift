@@ -12,7 +12,7 @@ struct CertificateRevokeCommand: ClientCommand {
             If PATH is the certificate of a client, the cluster rejects every certificate with its key. The user is not deleted.
 
             PATH may also be the folder of a user, of the operator or of a member in the directory of `holdfast setup`. That folder gets
-            new keys, and all its earlier certificates are revoked. To revoke a member's certificate for peers, copy the updated folders to the other members.
+            new keys, and all its earlier certificates are revoked. For a member, then copy the updated folders to all members and applications.
             """,
         examples: [
             .init("cert revoke prod/users/shop", "the key of an application has leaked"),
@@ -39,6 +39,7 @@ struct CertificateRevokeCommand: ClientCommand {
             var lines = Lines("Wrote new keys to \(path), and revoked the earlier certificates of \(name).")
             if !directory.isInPlace { lines.add("Copy the folders to all members now, that of \(name) first.") }
             lines.add("A member rejects them ten seconds after it has its folder, without a restart.")
+            lines.add("Then copy the folders of the users, so that clients reject them too.")
             try context.write(lines)
         case .user(let user):
             try directory.requireOperator(of: home, for: "`cert revoke`", context)
