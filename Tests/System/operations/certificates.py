@@ -332,6 +332,12 @@ def test_users_and_renewal(lab: Lab) -> None:
     expect("and of those of users", "a certificate of the user" in check.stdout)
     shown = call(f"{folder}/users/shop", "check").stdout
     expect("only root sees their names", ["a user's certificate" in shown, "of the user" in shown], [True, False])
+    call(operator, "user", "passwd", "shop")
+    context.load_cert_chain(f"{folder}/users/shop/user.crt", f"{folder}/users/shop/user.key")
+    api = Endpoint(2379, tls=context)
+    api.log_in("shop", "secret")
+    overview = json.dumps(api.call("/holdfast/v1/inspect/cluster"))
+    expect("no other field has them", "of the user" in overview, False)
     run(lab.holdfast, "setup", folder, "--days", 730)
     for user, own in [("root", operator), ("shop", f"{folder}/users/shop")]:
         run(lab.holdfast, "cert", "issue", folder, user, "--days", 730)

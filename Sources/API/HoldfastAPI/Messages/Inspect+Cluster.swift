@@ -96,6 +96,8 @@ public struct Finding: DescribedMessage {
     public var sinceUnixSeconds: UInt64 = 0
     /// The commands that free it. Each is an alternative.
     public var remedies: [Remedy] = []
+    /// Only between members: replaces the text for the role root, if that may see more names than other users.
+    public var textForRoot = ""
 
     public init() {}
 
@@ -103,7 +105,7 @@ public struct Finding: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .enumeration(1, "severity", "holdfast.v1.Severity", \.severity), .string(2, "text", \.text),
         .string(3, "kind", \.kind), .uint64(4, "since_unix_seconds", \.sinceUnixSeconds),
-        .messages(5, "remedies", \.remedies),
+        .messages(5, "remedies", \.remedies), .string(6, "text_for_root", \.textForRoot),
     ]
 }
 

@@ -138,7 +138,7 @@ final class ClusterReporter: MemberPart {
             rollCall?.requiredIndex = index ?? 0
         }
         var health = health(in: rollCall, stuckWork: stuckWork)
-        for index in health.members.indices where !isForRoot { health.members[index].overview.report?.removeNames() }
+        for index in health.members.indices { health.members[index].overview.report?.chooseTexts(forRoot: isForRoot) }
         health.describe(in: &overview)
         if let rollCall, !health.isSettled {
             overview.next = rollCall.encoded
@@ -266,10 +266,8 @@ final class ClusterReporter: MemberPart {
         } else if node.state.isMigrating {
             report.problems.append(Finding(.warning, "no clients are served until `holdfast migrate` has finished."))
         }
-        let ofUsers = member.expiringCertificatesOfUsers(at: Certificates.now)
-        report.problems += (member.backupProblems + member.process.certificates.problems + ofUsers).map {
-            Finding(.warning, $0)
-        }
+        report.problems += (member.backupProblems + member.process.certificates.problems).map { Finding(.warning, $0) }
+        report.problems += member.expiringCertificatesOfUsers(at: Certificates.now)
         report.peerURLs = node.raft.configuration.addresses.first { $0.member == id }?.peerURLs ?? []
         if case let recorded = report.peerURLs, !recorded.isEmpty,
             let own = member.settings.statedPeerURLs, case let stated = own.map(\.description),
@@ -316,12 +314,11 @@ extension MemberReport {
     /// A member writes one report for all callers, so only the role root may see the topics and users that it names.
     /// Each problem stays, so `check` has the same exit code for every user.
     @_optimize(none)
-    fileprivate mutating func removeNames() {
-        if !usage.isEmpty { usage = "data that `holdfast check` names only for the role root" }
-        for index in problems.indices where problems[index].text.hasPrefix(MemberServer.userCertificatePrefix) {
-            problems[index].text =
-                Advice.tlsPrefix
-                + "a user's certificate expires soon. `holdfast check` names the user for the role root."
+    fileprivate mutating func chooseTexts(forRoot isForRoot: Bool) {
+        if !isForRoot, !usage.isEmpty { usage = "data that `holdfast check` names only for the role root" }
+        for index in problems.indices where !problems[index].textForRoot.isEmpty {
+            if isForRoot { problems[index].text = problems[index].textForRoot }
+            problems[index].textForRoot = ""
         }
     }
 }

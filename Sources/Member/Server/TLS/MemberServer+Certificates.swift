@@ -23,12 +23,9 @@ extension MemberServer {
         for session in sessions.web.values where hasEnded(session.certificate) { session.disconnect() }
     }
 
-    /// The beginning of the problem that names a user.
-    static let userCertificatePrefix = Advice.tlsPrefix + "a certificate of the user "
-
     /// For `check`. The leader knows the newest certificate of each user, and each member those that its clients still use.
     @_optimize(none)
-    func expiringCertificatesOfUsers(at now: Int64) -> [String] {
+    func expiringCertificatesOfUsers(at now: Int64) -> [Finding] {
         guard process.certificates.clients != nil else { return [] }
         let soon = UInt64(clamping: now)..<UInt64(clamping: now + CertificateExpiry.warningSeconds)
         let newest = host.node.state.auth.certificates(endingIn: soon)
@@ -41,10 +38,14 @@ extension MemberServer {
         guard let (user, end) = ends.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) else { return [] }
         let day = Timestamp(millisecondsSince1970: Int64(end) * 1_000).text.prefix(10)
         let others = ends.count > 1 ? ", and those of \(ends.count - 1) more users soon after" : ""
-        return [
-            Self.userCertificatePrefix
-                + "\(user.text.printable) expires on \(day)\(others). Renew it, and let its application connect with the new one."
-        ]
+        // A member of 0.3.0 shows the text to every user.
+        var problem = Finding(
+            .warning,
+            Advice.tlsPrefix + "a user's certificate expires soon. `holdfast check` names the user for the role root.")
+        problem.textForRoot =
+            Advice.tlsPrefix
+            + "a certificate of the user \(user.text.printable) expires on \(day)\(others). Renew it, and let its application connect with the new one."
+        return [problem]
     }
 }
 
