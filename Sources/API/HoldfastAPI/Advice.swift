@@ -20,7 +20,18 @@ package enum Advice {
         "NOSPACE alarm: the store of \(member) has reached its quota or its memory limit; writes fail, reads and deletions work. Delete what fills it, or raise --quota-backend-bytes or the memory. If the alarm stays, run: holdfast alarm disarm"
     }
 
+    package static let noSpaceOfOperator =
+        "NOSPACE alarm: an operator or a move has raised it, not a full store; writes fail, reads and deletions work. If no move needs it, run: holdfast alarm disarm"
+
     /// - Parameter member: nil for the alarm of all members.
+    package static func corruptOfOperator(_ member: String?) -> String {
+        "CORRUPT alarm: an operator or a move has raised it\(member.map { " for \($0)" } ?? ""), and requests are rejected. Finish the move, or give it up with `holdfast alarm disarm --force`."
+    }
+
+    package static let corruptWithoutMajority =
+        "CORRUPT alarm: all requests are rejected, because the members' data differs and no version has a majority. Stop all members, keep every data directory and restore a backup."
+
+    /// - Parameter member: nil for an alarm of all members whose cause is unknown.
     package static func corrupt(_ member: String?) -> String {
         guard let member else {
             return

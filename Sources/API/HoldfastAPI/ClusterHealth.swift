@@ -61,6 +61,8 @@ package struct ClusterHealth {
     /// The name of the leader; nil if the observer knows none.
     package var leader: String?
     package var alarms: [AlarmMember] = []
+    /// Those of the alarms that a request has raised, and not the cluster itself. Nil if the observer cannot tell.
+    package var alarmsOfOperator: [AlarmMember]?
     package var injectedFaults: [String] = []
     package var isWriteOutage = false
     /// Deadlocks, and other work that does not advance.
@@ -153,13 +155,21 @@ package struct ClusterHealth {
         let known = members.first { $0.overview.id == alarm.memberID }?.overview.name
         let name = known ?? "member \(String(alarm.memberID, radix: 16))"
         var problem = Problem(kind: .alarm, member: known ?? "", severity: .critical, text: "")
+        let isOfOperator = alarmsOfOperator?.contains { $0.memberID == alarm.memberID && $0.alarm == alarm.alarm }
         if alarm.alarm == .noSpace {
-            problem.text = Advice.noSpace(of: name)
+            problem.text = isOfOperator == true ? Advice.noSpaceOfOperator : Advice.noSpace(of: name)
         } else if alarm.alarm != .corrupt {
             problem.text =
                 "unknown alarm \(alarm.alarm.rawValue) of \(name): use the holdfast program of the release that the members run"
         } else if known != nil || alarm.memberID == 0 {
-            problem.text = Advice.corrupt(known)
+            problem.text =
+                if isOfOperator == true {
+                    Advice.corruptOfOperator(known)
+                } else if isOfOperator == false, known == nil {
+                    Advice.corruptWithoutMajority
+                } else {
+                    Advice.corrupt(known)
+                }
         } else {
             // etcd rejects writes during any such alarm.
             (problem.severity, problem.text) = (isEtcd ? .critical : .warning, Advice.corruptAndRemoved(name))

@@ -117,6 +117,8 @@ import Testing
         var cluster = health { $0.members[2].overview.report = nil }
         cluster.alarms = [AlarmMember(memberID: 2, alarm: .noSpace), AlarmMember(memberID: 1, alarm: .corrupt)]
         expect(cluster, "2 NOSPACE alarm: the store of m2", "2 CORRUPT alarm: the data of m1 differs", "1 m3")
+        cluster.alarmsOfOperator = cluster.alarms
+        expect(cluster, "2 NOSPACE alarm: an operator", "2 CORRUPT alarm: an operator", "1 m3")
         // Member 0 stands for all members: no version of the data has a majority, and replacing a member would lose it.
         expect(health { $0.alarms = [AlarmMember(alarm: .corrupt)] }, "2 CORRUPT alarm: all requests are rejected")
         cluster = health { $0.alarms = [AlarmMember(memberID: 9, alarm: .corrupt)] }

@@ -351,3 +351,10 @@ def test_peer_url_that_is_given_twice(lab: Lab) -> None:
     sh = Shell(member := lab.member().start())
     sh(f"holdfast member update {member.name} --peer-urls {member.peer_url},{member.peer_url}")
     expect("it is stored once", member.call("cluster/member/list")["members"][0]["peerURLs"], [member.peer_url])
+
+
+def test_alarm_of_an_operator(lab: Lab) -> None:
+    sh = Shell(lab.member().start())
+    for kind in ["NOSPACE", "CORRUPT"]:
+        sh.member.call("maintenance/alarm", action="ACTIVATE", alarm=kind)
+        expect(f"`check` names the cause of {kind}", f"{kind} alarm: an operator" in sh("holdfast check || true"))

@@ -162,9 +162,11 @@ final class ClusterReporter: MemberPart {
         var health = ClusterHealth(
             observer: settings.name, members: members.sorted { $0.overview.name < $1.overview.name },
             leader: node.raft.leader.map(shownName))
-        health.alarms = node.state.alarms.raised.map {
+        let raised = node.state.alarms.raised
+        health.alarms = raised.map {
             AlarmMember(memberID: $0.alarm.member, alarm: $0.alarm.kind == .noSpace ? .noSpace : .corrupt)
         }
+        health.alarmsOfOperator = zip(raised, health.alarms).filter { !$0.0.isOwn }.map(\.1)
         (health.injectedFaults, health.isWriteOutage, health.stuckWork) = (
             injectedFaults, node.isWriteOutage, stuckWork
         )
