@@ -503,6 +503,10 @@ public enum Mutation: UInt16, CaseIterable, Hashable, Sendable {
 
     // Safe defaults.
     case newWaiterLeavesInOutage = 960
+    case movedLeaseExpiresBesideEtcd = 961
+    case undoIgnoresLease = 962
+    case relaysShareConsumer = 963
+    case takeoverKeepsRevokedAccess = 964
 
     /// The name: `Z` and at least two digits.
     public var id: String { (rawValue < 10 ? "Z0" : "Z") + String(rawValue) }

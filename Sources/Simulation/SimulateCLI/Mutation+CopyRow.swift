@@ -2,7 +2,7 @@
     internal import Mutations
 
     extension Mutation {
-        /// The rows for keys with a TTL in copies, and for the verification of copies.
+        /// The rows for leases and access in copies, and for the verification of copies.
         var copyRow: Row? {
             switch self {
             case .takeoverDropsKeysWithTTL:
@@ -21,6 +21,13 @@
             case .feedVerifyReportsLaterChanges:
                 Row("`feed verify` takes later changes for differences", whole: "commands", seeds: 100)
             case .feedVerifyIgnoresValues: Row("`feed verify` compares no values", whole: "commands", seeds: 100)
+            case .movedLeaseExpiresBesideEtcd:
+                Row("a moved lease expires while etcd may renew it", whole: "migrate-steps", seeds: 20)
+            case .undoIgnoresLease: Row("`undo` misses that a key has got a lease", whole: "undo-steps", seeds: 8)
+            case .relaysShareConsumer:
+                Row("the consumer of a relay does not name its destination", whole: "relay-steps", seeds: 20)
+            case .takeoverKeepsRevokedAccess:
+                Row("a takeover keeps access that was revoked in the lag", whole: "mirror,authentication", seeds: 100)
             default: nil
             }
         }

@@ -65,7 +65,14 @@ struct Reconciliation: Sendable {
         let planned: ExportedKeys.OpenFile?
         do {
             let actual = ClusterRange(scope.ranges, at: seen, of: client)
-            let comparison = RangeComparison { $0.value == $1.value && $0.lease == $1.lease }
+            let comparison = RangeComparison { expected, actual in
+                #if Mutations
+                    if expected.lease != actual.lease, hasMutation(.undoIgnoresLease) {
+                        return expected.value == actual.value
+                    }
+                #endif
+                return expected.value == actual.value && expected.lease == actual.lease
+            }
             try await comparison.run(expected: source.keys, actual: actual) { differences, counts in
                 let kinds = differences.map { ($0, Self.kind(of: $0)) }
                 report.compared = counts
