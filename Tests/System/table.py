@@ -64,7 +64,8 @@ PARTS = [
     Part("etcd-files", tests("etcd/files/suite.py"), GATE, after=RELEASE, needs=ETCD,
          short=["snapshot_files_3_5", "corrupt_alarm", "migrate_interrupted_3_5"]),
 
-    Part("chaos", tests("faults/chaos.py"), after=RELEASE),
+    # On a busy machine most runs are repeated, four times as long.
+    Part("chaos", tests("faults/chaos.py"), after=RELEASE, minutes=60),
     Part("chaos-programs", tests("faults/chaos_programs.py"), after=RELEASE, needs=["python", "postgresql", *ETCD],
          minutes=30),
     Part("disks", tests("faults/disks.py"), GATE, after=RELEASE, short=["one_copy", "leader_set_back"]),

@@ -207,6 +207,8 @@ def add_in_their_time(both):
 def voters(both):
     """m2 comes as a voter; then one of three is dead."""
     add_in_their_time(both)
+    # etcd 3.4 lists from the member's own state, and m2 was added at another member.
+    both.wait("m0 knows m2", lambda side: len(grpc_of(side[0]).call(C + "MemberList", {})[1][0]["members"]) == 3)
     both.list(0, "with a voter that was not started")
     both.add(0, 3, what="MemberAdd while one was not started")
     both.start(2, [0, 2], "existing")
