@@ -95,6 +95,16 @@ FOLLOW = "feed follow search app/ --prefix -- sh -c 'if grep -q .; then touch ra
 BOTH = "consume t billing; consume t billing --group --partitions 1"
 
 CONSUMERS = [
+    Step("the same `--consumer`", """
+         holdfast topic subscribe t --consumer c >printed &
+         eventually grep first printed
+         exits_with 0 timeout 8 holdfast topic subscribe t --consumer [-c-]{+other+} --limit 1 >second &
+         sleep 3; holdfast topic publish t next; wait $!""", "exit code 124", TOPIC + "holdfast topic publish t first"),
+    Step("that you gave with `--hex`", """
+         {+holdfast role grant-permission app readwrite --consume t+}
+         holdfast topic subscribe t --consumer c --no-follow --user app:pw >printed""", "permission denied",
+         TOPIC + """holdfast topic publish t first; enable_authentication
+         add_user app 'readwrite --hex 00686f6c64666173742f746f7069632f7400 --prefix'"""),
     Step("into a pipe", """
          is "$(holdfast topic subscribe t --consumer c --no-follow {+--at-most-once+})" first""",
          "--at-most-once", TOPIC + "holdfast topic publish t first"),

@@ -224,6 +224,7 @@ swift_program() {
     text=$(cat)
     if [[ $text != *$'\n---\n'* ]]; then text=$'\n---\n'$text; fi
     cat >main.swift <<END
+import Glibc
 import Holdfast
 
 var configuration = try HoldfastClient.Configuration(endpoints: ["127.0.0.1:2379"])

@@ -75,6 +75,9 @@ STARTS = [
 ]
 
 FINISH = [
+    Step("a million numbers a second", """
+         post /holdfast/v1/unique/allocate '{"sequence": "s", "count": [-9000000000000000-]{+1000000+}}'""",
+         "microseconds since 1970"),
     Step("watch old revisions", """
          restart --quota-backend-bytes 8000000 {+--auto-compaction-retention 0+}
          holdfast put first 1; first=$(revision)
@@ -171,6 +174,10 @@ SCHEDULED = """member 2379 --backup-directory backups; eventually grep -q "backu
 RESTORE = "holdfast snapshot restore backups --to-revision $early --single-member --name new --data-dir new"
 
 BACKUPS = [
+    Step("at a member with `--backup-recipient`", """
+         holdfast snapshot save backup.db
+         holdfast snapshot status backup.db {+--identity prod/authority/backup.key+}""", "encrypted",
+         "member_from_setup"),
     Step("without a quorum", "stop 3379; stop 4379; holdfast snapshot save backup.db --timeout 5s {+--rescue+}",
          "--rescue", "three_members"),
     Step("saves to one path", "{+mv backup.db other.db+}\nholdfast snapshot save backup.db", "another cluster",
@@ -272,6 +279,12 @@ MAKE_MIRROR = "holdfast make-mirror 127.0.0.1:3379 --prefix app/"
 COPY = f"run_until 'there get app/key | grep value' {MAKE_MIRROR}"
 
 MIRRORS = [
+    Step("without `--lease-grace`", """
+         start_etcd; lease=$(etcdctl --endpoints 127.0.0.1:3379 lease grant 600 | cut -d' ' -f2)
+         holdfast migrate --from 127.0.0.1:3379 --to 127.0.0.1:2379; kill $!
+         {+holdfast recovery finish+}
+         left=$(holdfast lease timetolive $lease | grep -oP 'remaining.\\K[0-9]+')
+         ((left <= 900)) || fail "the lease does not expire" """, "does not expire"),
     Step("a mirror copies", """
          run_until 'grep "and following" log' sh -c \\
              'exec holdfast mirror start --from 127.0.0.1:2379 --to 127.0.0.1:3379 >log 2>&1'
@@ -302,6 +315,11 @@ RELAY_ONE = f"""holdfast topic publish t "message $((++count))"
                 run_until 'there topic subscribe t --from oldest --no-follow | grep "message $count"' {RELAY}"""
 
 RELAYS = [
+    Step("names the consumer `relay/NAME`", f"""
+         holdfast topic reset t relay/t --forget
+         {RELAY_ONE}
+         holdfast topic reset t [-relay/t-]{{+$(holdfast topic info t | grep -o 'relay/t@[^:]*')+}} --forget""",
+         "has no consumer", TOPIC + RELAY_ONE),
     Step("`relay` logs in", f"{{+{GRANT} read holdfast/relays/ --prefix+}}\n{RELAY_ONE} --user app:pw",
          "holdfast/relays/", TOPIC + AUTHENTICATION + "add_user app 'readwrite --consume t'"),
     Step("`topic reset` for a relay", f"[-holdfast topic reset t relay/t --to next-]{{+{RELAY} --reset next+}}",

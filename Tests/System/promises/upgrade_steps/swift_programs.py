@@ -46,6 +46,14 @@ STEPS = [
          ---
          _ = try await client.put("key", "value")""") + "there lock job -- ./program", "STALE_TOKEN|staleToken",
          "member 3379"),
+    Step("`offsetGone` from", swift("""
+         do {
+             try await client.topic("t").consume(inGroup: "g", partitions: 1) { print($0.value); exit(0) }
+         } catch let error as HoldfastError where error.code == .offsetGone { print("overtaken") }""") + """
+         {+holdfast topic reset t g --to oldest+}
+         timeout 15 ./program || fail "it still waits" """, "it still waits", """
+         holdfast topic configure t --messages 1; consume t g --group --partitions 1
+         for message in a b c; do holdfast topic publish t $message; done"""),
     Step("a cache is saved", swift("""
          try await client.withCache(of: .prefix("config/"), savedIn: "config") { _ in }""") + """
          {+rm config+}
