@@ -315,7 +315,8 @@ import Testing
     mutating func unlimitedGrace(isRenewed: Bool) {
         apply(.raiseFeatureLevel(Command.featureLevel))
         migrate(graceSeconds: .max)
-        #expect(state.leases.waitingForEtcd == 1 && state.leasesDue(by: 1_000_000 * 1_000_000_000).isEmpty)
+        let early = state.leasesDue(by: 1_000_000 * 1_000_000_000)
+        #expect(early.isEmpty && state.leases.waitingForEtcd == 1)
         apply(isRenewed ? .renewLeases([lease.id]) : .registry(.deadline(.finishRecovery), nil), atSecond: 1_000_000)
         let due = ([1_000_001, 1_000_003] as [UInt64]).map { !state.leasesDue(by: $0 * 1_000_000_000).isEmpty }
         #expect(due == [false, true] && state.leases.waitingForEtcd == 0)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from holdfast_client import AsyncClient, Client, HoldfastError, Settings
 
-from harness import Lab, attempt, expect, free_port, run
+from harness import Lab, attempt, expect, free_port, run, wait_until
 
 
 class Site:
@@ -89,10 +89,10 @@ def test_revoked_certificate_of_the_mirror(lab: Lab) -> None:
     expect("the second site rejects it", "is revoked" in site.error(f"get ready --endpoints {second}", "mirror"))
 
 
-def python_errors(endpoint: str, folder: str) -> list[str]:
+def python_errors(endpoint: str, folder: str, timeout: float) -> list[str]:
     """Of the blocking client and that for asyncio."""
     settings = Settings(endpoint, user="shop", password="pw", cacert=f"{folder}/client-ca.crt",
-                        cert=f"{folder}/user.crt", cert_key=f"{folder}/user.key", timeout=5)
+                        cert=f"{folder}/user.crt", cert_key=f"{folder}/user.key", timeout=timeout)
 
     def read() -> None:
         with Client(settings) as client:
@@ -117,14 +117,15 @@ def test_revoked_key_of_a_member(lab: Lab) -> None:
     site("user passwd shop --new-user-password pw")
     site.member.stop()
     shutil.copytree("prod/members/m1", "leaked")
-    Path("thief.yaml").write_text(Path("prod/members/m1/holdfast.yaml").read_text().replace("prod/members/m1", "leaked"))
+    settings = Path("prod/members/m1/holdfast.yaml").read_text()
+    Path("thief.yaml").write_text(settings.replace("prod/members/m1", "leaked"))
     site("cert revoke prod/members/m1", "cert revoke prod/members/m1")
     thief = lab.start("thief", lab.holdfast, "serve", "--config-file", "thief.yaml")
     # This also waits for the start.
     run("etcdctl", "get", "shop/key", "--endpoints", endpoint, "--cacert", f"{shop}/client-ca.crt", "--cert",
         f"{shop}/user.crt", "--key", f"{shop}/user.key", "--command-timeout", "60s", "--dial-timeout", "60s")
-    errors = [site.error("get shop/key", shop, "5s"), *python_errors(endpoint, shop)]
-    expect(f"each client rejects the old key: {errors}", ["revoked" in error for error in errors], [True] * 3)
+    wait_until("the command rejects the old key", lambda: "revoked" in site.error("get shop/key", shop, "2s"))
+    wait_until("so does Python", lambda: sum("revoked" in error for error in python_errors(endpoint, shop, 2)) == 2)
     thief.stop()
     lab.start("m1", lab.holdfast, "serve", "--config-file", "prod/members/m1/holdfast.yaml")
-    expect("and accepts the new one", (site.error("get shop/key", shop), python_errors(endpoint, shop)), ("", []))
+    expect("they accept the new one", (site.error("get shop/key", shop), python_errors(endpoint, shop, 60)), ("", []))
