@@ -57,7 +57,7 @@ backup:
   # Number of backups to keep; 0 keeps all.
   keep: 14
   timeoutSeconds: 1800
-  # Public keys of age, to which backups are encrypted.
+  # Public keys of age, to which backups are encrypted. Default: the members' --backup-recipient, if they have one.
   recipients: []
   # The claim to write to. Default: the chart creates one, which `helm uninstall` keeps.
   existingClaim: ""

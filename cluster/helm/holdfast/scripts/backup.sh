@@ -12,11 +12,13 @@ mkdir "$partial"
 until find_endpoint; do pause "no member is ready"; done
 holdfast snapshot save "$partial/backup.db" --endpoints "$endpoint" --timeout "${CHART_TIMEOUT_SECONDS}s" \
     ${CHART_RECIPIENTS:+--recipient "$CHART_RECIPIENTS"}
+# Without recipients of the chart, those of the member count.
+if [ "$(head -c 18 "$partial/backup.db" | tr -d '\0')" = age-encryption.org ]; then suffix=.age; else suffix=; fi
 # An encrypted backup cannot be read here. The command has verified it, and its member's revision is at least as high.
-if [ -n "$CHART_RECIPIENTS" ]; then set -- client endpoint status; else set -- holdfast snapshot status "$partial/backup.db"; fi
+if [ -n "$suffix" ]; then set -- client endpoint status; else set -- holdfast snapshot status "$partial/backup.db"; fi
 revision=$("$@" --write-out json | sed -n 's/.*"revision":\([0-9][0-9]*\).*/\1/p')
 if [ -z "$revision" ]; then fail "cannot verify the backup; no older backup was deleted"; fi
-saved=$CHART_NAME-$(date -u +%Y%m%dT%H%M%SZ)-r$revision.db${CHART_RECIPIENTS:+.age}
+saved=$CHART_NAME-$(date -u +%Y%m%dT%H%M%SZ)-r$revision.db$suffix
 mv "$partial/backup.db" "$saved"
 rmdir "$partial"
 sync .
