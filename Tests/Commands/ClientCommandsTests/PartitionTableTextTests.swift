@@ -7,7 +7,7 @@ import Testing
     private func draw(
         _ members: [PartitionMember], _ places: [PartitionAssignment], cordoned: [String] = [], draining: [String] = []
     ) -> String {
-        let picture = PartitionTableText("g", members: workers, places: places, cordoned: cordoned, draining: draining)
+        let picture = PartitionTableText("g", members: members, places: places, cordoned: cordoned, draining: draining)
         return String(decoding: picture.lines.bytes, as: UTF8.self)
     }
 
@@ -38,7 +38,7 @@ import Testing
         let (a, b) = (PartitionMember("a"), PartitionMember("b"))
         #expect(draw([a, b], places("aaaaab..")).hasPrefix("g: 8 partitions, 2 workers, uneven: a has 2 too many\n"))
         #expect(draw([a, b], places("aaaaab..")).hasSuffix("nobody  ██     2  6-7 (without an owner)\n"))
-        #expect(draw([a, b], places("aaaa"), cordoned: ["b"]).contains("1 member") == false)
+        #expect(draw([a, b], places("aaaa"), cordoned: ["b"]).contains("1 worker") == false)
         #expect(draw([a, b], places("aaaa"), cordoned: ["b"]).hasPrefix("g: 4 partitions, 2 workers, even\n"))
         #expect(
             draw([PartitionMember("a", weight: 3), b], places("aaab")).hasPrefix("g: 4 partitions, 2 workers, even\n"))
