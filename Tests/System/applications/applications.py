@@ -182,6 +182,10 @@ def check_programs(first, programs, writer):
     expect(f"each of {len(writer.items)} items was processed, {len(done) - len(set(done))} of them again", writer.items - set(done), set())
     stored = documents(first.members[0])
     wait_until("the index has the documents", lambda: status() and indexed() == stored)
+    # On a slow machine all earlier steps can be snapshots.
+    first.members[0].put("documents/last")
+    stored = documents(first.members[0])
+    wait_until("the index follows a change", lambda: status() and indexed() == stored and "changes" in lines("steps"))
     steps = collections.Counter(lines("steps"))
     expect(f"the index has all {len(stored)} documents and no others, after {steps['changes']} batches and {steps['reset']} snapshots", steps["changes"] > 0)
     wait_until("each partition has a program", lambda: status() and len(locked_files("partition-*")) == PARTITIONS)
