@@ -101,7 +101,7 @@ extension ServedCommands {
                             #expect(
                                 await shell.run("partition", "approve", "jobs", id, "--note", "now").output
                                     == "plan \(id) is approved\n")
-                            _ = try await wait(for: "members, even\n", shell, "partition", "table", "jobs")
+                            _ = try await wait(for: "workers, even\n", shell, "partition", "table", "jobs")
                             let changed = await shell.run("partition", "diff", "jobs", "--since", "\(since)").output
                             #expect(changed.contains("bob has 2 instead of 0"))
                             #expect(
