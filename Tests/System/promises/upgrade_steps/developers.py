@@ -97,9 +97,9 @@ BOTH = "consume t billing; consume t billing --group --partitions 1"
 CONSUMERS = [
     Step("the same `--consumer`", """
          holdfast topic subscribe t --consumer c >printed &
-         eventually grep first printed
-         exits_with 0 timeout 8 holdfast topic subscribe t --consumer [-c-]{+other+} --limit 1 >second &
-         sleep 3; holdfast topic publish t next; wait $!""", "exit code 124", TOPIC + "holdfast topic publish t first"),
+         eventually grep first printed; kill -9 $!; holdfast topic publish t next
+         exits_with 0 timeout 5 holdfast topic subscribe t --consumer [-c-]{+other+} --limit 1 >second""",
+         "exit code 124", TOPIC + "holdfast topic publish t first"),
     Step("that you gave with `--hex`", """
          {+holdfast role grant-permission app readwrite --consume t+}
          holdfast topic subscribe t --consumer c --no-follow --user app:pw >printed""", "permission denied",

@@ -2,6 +2,17 @@
 
 from step import Step, swift
 
+# It succeeds at the message 500, or when it learns that messages are gone.
+GROUP_WORKER = swift("""
+    do {
+        try await client.topic("t").consume(inGroup: "g", partitions: 1, timeToLive: .seconds(3)) {
+            if $0.value == "500" { exit(0) }
+        }
+    } catch {
+        print(error)
+        exit((error as? HoldfastError)?.code == .offsetGone ? 0 : 1)
+    }""")
+
 STEPS = [
     Step("deprecated names", swift("""
          configuration.[-writesOnce-]{+usesIdempotentWrites+} = true
@@ -46,14 +57,12 @@ STEPS = [
          ---
          _ = try await client.put("key", "value")""") + "there lock job -- ./program", "STALE_TOKEN|staleToken",
          "member 3379"),
-    Step("`offsetGone` from", swift("""
-         do {
-             try await client.topic("t").consume(inGroup: "g", partitions: 1) { print($0.value); exit(0) }
-         } catch let error as HoldfastError where error.code == .offsetGone { print("overtaken") }""") + """
+    Step("`offsetGone` from", GROUP_WORKER + """
          {+holdfast topic reset t g --to oldest+}
-         timeout 15 ./program || fail "it still waits" """, "it still waits", """
-         holdfast topic configure t --messages 1; consume t g --group --partitions 1
-         for message in a b c; do holdfast topic publish t $message; done"""),
+         timeout 20 ./program || fail "it still waits" """, "it still waits", GROUP_WORKER + """
+         holdfast topic configure t --messages 1; holdfast topic publish t first
+         run_until 'holdfast topic info t | grep "next offset 2"' ./program
+         seq 500 | holdfast topic publish t --lines; holdfast topic configure t --messages 2"""),
     Step("a cache is saved", swift("""
          try await client.withCache(of: .prefix("config/"), savedIn: "config") { _ in }""") + """
          {+rm config+}
