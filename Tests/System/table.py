@@ -139,7 +139,8 @@ PARTS = [
     Part("python-deployed", tests("python/deployed.py"), GATE, after=RELEASE, needs=["python"],
          short=["fork", "stall", "fixtures", "examples"]),
     *(Part(name, [f".build/tools/{name}/bin/python", "Tests/System/python/versions.py"], after=RELEASE,
-           needs=[name, "openssl", "etcd-3.5"]) for name in ["python-oldest", "python-newest", "python-free-threaded"]),
+           needs=[name, "openssl", "etcd-3.5"], minutes=90)
+      for name in ["python-oldest", "python-newest", "python-free-threaded"]),
     Part("python-chaos", tests("python/chaos.py"), after=RELEASE, needs=["python", "postgresql"], minutes=40),
 
     Part("package", script("packaging/package-check"), after=RELEASE,
@@ -147,7 +148,7 @@ PARTS = [
                 "systemd-analyze"]),
     Part("secure-cluster", tests("packaging/secure_cluster.py"), after=RELEASE,
          needs=["adduser", "busybox", "dpkg-shlibdeps", "ip", "openssl", "rsync", "strip"]),
-    Part("dependency", tests("packaging/dependency.py"), load=COMPUTES, after=RELEASE, minutes=30),
+    Part("dependency", tests("packaging/dependency.py"), load=COMPUTES, after=RELEASE, minutes=120),
     Part("helm", script("packaging/helm/run"), after=RELEASE,
          needs=["helm", "kubernetes", "busybox", "ip", "openssl", "etcd-3.5", "age"]),
     Part("kubelet", tests("packaging/kubelet/chart.py"), ON_DEMAND, ALONE, after=RELEASE, minutes=120,

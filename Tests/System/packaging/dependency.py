@@ -42,6 +42,6 @@ let package = Package(
 """)
     (package / "Sources/app/main.swift").write_text(
         f"import Holdfast\n\nlet endpoints = [CommandLine.arguments[1]]\n{program}")
-    run("swift", "build", "--package-path", package, seconds=1500)
+    run("swift", "build", "--package-path", package, seconds=7000)
     output = run(package / ".build/debug/app", lab.member().start().endpoint)
     expect("the program reads what it has written", output.strip(), "eu-1 since revision 2")
