@@ -134,8 +134,8 @@ struct PermissionModel {
     /// Whether a successful change raises the revision. Enabling authentication does not, and neither does granting a role that the user has.
     private func isNews(_ change: AuthCommand) -> Bool {
         switch change {
-        // The workloads accept only certificates that begin in the future.
-        case .enable, .authenticate, .extendToken, .acceptCertificate, .noteCertificate: false
+        case .enable, .authenticate, .extendToken, .noteCertificate: false
+        case .acceptCertificate(let certificate): logins.needsAcceptance(certificate)
         case .revokeCertificate(let certificate): !logins.isRevoked(certificate.key)
         case .disable: isEnabled
         case .grantRole(let role, let user): users[user]?.contains(role) == false
