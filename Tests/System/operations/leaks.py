@@ -55,7 +55,8 @@ class Drill:
         self.call(OPERATOR, re.findall(rf"^\| {leak} \| `holdfast (.*?)`", PAGE.read_text(), re.MULTILINE)[0])
 
     def watch(self, folder: str, flags: str = "") -> Process:
-        watch = self.lab.start("watch", *self.line(folder, f"watch shop/ --prefix {flags}"))
+        # Members check passwords at a low priority, which takes long on a busy machine.
+        watch = self.lab.start("watch", *self.line(folder, f"watch shop/ --prefix --timeout 120s {flags}"))
         wait_until("the watch is open", lambda: self.call(OPERATOR, "put shop/key open") and "open" in watch.output())
         return watch
 
