@@ -4,7 +4,7 @@ internal import HoldfastAPI
 
 /// The only place where the client reads the text of an error: the fixed texts of etcd, of gRPC libraries, and of members of 0.3.0.
 enum FixedErrors {
-    /// `…` stands for any text. The first row that matches counts.
+    /// The first row that matches counts.
     private static let rows: [(text: String, errorClass: ErrorClass, isRejection: Bool)] = [
         ("stream terminated by RST_STREAM…", .retry, false),
         ("grpc: received message …larger than max…", .tooLarge, true),
@@ -38,6 +38,8 @@ enum FixedErrors {
         ("holdfast: … needs feature level …: run `holdfast upgrade finish`", .featureLevel, true),
     ]
 
+    private static let patterns = rows.map { Pattern($0.text) }
+    private static let shortage = Pattern("…; retry later")
     private static let etcdRejections: Set<EtcdError> = [.noLeader, .tooManyRequests, .noSpace]
     private static let rejections: Set<StatusCode> = [
         .invalidArgument, .notFound, .alreadyExists, .permissionDenied, .failedPrecondition, .outOfRange,
@@ -56,25 +58,33 @@ enum FixedErrors {
             let isRejection = rejections.contains(code) || etcdRejections.contains(error)
             return (Status(code, error.message), error, ErrorClass(error), isRejection)
         }
-        let isRejection = rejections.contains(status.code)
-        if let row = rows.first(where: { matches(status.message, $0.text) }) {
+        let (isRejection, text) = (rejections.contains(status.code), Array(status.message.utf8))
+        if let row = patterns.firstIndex(where: { $0.matches(text) }).map({ rows[$0] }) {
             return (status, nil, row.errorClass, row.isRejection || (isRejection && row.errorClass != .retry))
         }
-        let isShortage = status.code == .resourceExhausted && matches(status.message, "…; retry later")
+        let isShortage = status.code == .resourceExhausted && shortage.matches(text)
         return (status, nil, isShortage ? .wait : ErrorClass(statusCode: status.code.rawValue), isRejection)
     }
 
     /// etcd's reasons have the form in which gRPC libraries print an error. A member may add a cause to etcd's text instead.
     static func status(ofReason reason: String) -> Status {
+        let text = Array(reason.utf8)
         let error = EtcdError.allCases.first {
-            matches(reason, "rpc error: code = … desc = \($0.message)") || matches(reason, "\($0.message): …")
+            Pattern("rpc error: code = … desc = \($0.message)").matches(text)
+                || Pattern("\($0.message): …").matches(text)
         }
         return Status(.unknown, error?.message ?? reason)
     }
+}
 
-    private static func matches(_ text: String, _ pattern: String) -> Bool {
-        let parts = pattern.split(separator: "…", omittingEmptySubsequences: false).map { Array($0.utf8) }
-        var rest = Array(text.utf8)[...]
+/// A text in which `…` stands for any text.
+private struct Pattern {
+    private let parts: [[UInt8]]
+
+    init(_ text: String) { parts = text.split(separator: "…", omittingEmptySubsequences: false).map { Array($0.utf8) } }
+
+    func matches(_ text: [UInt8]) -> Bool {
+        var rest = text[...]
         guard let first = parts.first, let last = parts.last, rest.starts(with: first) else { return false }
         guard parts.count > 1 else { return rest.count == first.count }
         for part in parts.dropLast() where !part.isEmpty {
