@@ -27,7 +27,7 @@
             case .relaysShareConsumer:
                 Row("the consumer of a relay does not name its destination", whole: "relay-steps", seeds: 20)
             case .takeoverKeepsRevokedAccess:
-                Row("a takeover keeps access that was revoked in the lag", whole: "mirror,authentication", seeds: 100)
+                Row("a takeover keeps access that was revoked in the lag", whole: "mirror-steps", seeds: 60)
             default: nil
             }
         }

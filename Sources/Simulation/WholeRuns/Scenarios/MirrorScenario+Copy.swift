@@ -9,8 +9,11 @@ internal import Simulation
 internal import WholeSimulation
 internal import Workloads
 
-/// What the copy must contain: keys with a TTL, and nothing that `mirror verify` reports.
+/// What the copy must contain: keys with a TTL, the roles of its keys, and nothing that `mirror verify` reports.
 extension MirrorScenario {
+    private static let removedRole = "removed"
+    private static let addedRole = "added"
+
     private var hasKeysWithTTL: Bool { source.history?.moments.last?.featureLevel ?? 0 >= Feature.keyCommands.level }
 
     /// Puts a key that has used a part of its TTL when the mirror starts.
@@ -36,7 +39,11 @@ extension MirrorScenario {
     }
 
     /// Stops a mirror between writes of one key, whose leases had ended before it read them. Returns the revision of its copy.
+    ///
+    /// After these writes the first site removes one role and adds another. The mirror copies that before the keys.
     func interruptBacklog(_ flags: [String]) async throws -> Int64 {
+        try await source.connected { try await $0.users.addRole(Self.removedRole) }
+        try await commands.running("mirror start", flags) { _ in try await catchUp() }
         let before = source.revision
         try await source.connected { client in
             for number in 0..<(hasKeysWithTTL ? 24 : 0) {
@@ -44,6 +51,10 @@ extension MirrorScenario {
             }
         }
         try await changeKeys()
+        try await source.connected { client in
+            try await client.users.removeRole(Self.removedRole)
+            try await client.users.addRole(Self.addedRole)
+        }
         var slow = commands
         slow.instruments.mirrorStepBytes = 200
         _ = try await slow.running("mirror start", flags) { _ in
@@ -52,6 +63,15 @@ extension MirrorScenario {
         // The mirror's last request may still be in flight.
         try await commands.sleep(for: .seconds(1))
         return try await mirroredRevision()
+    }
+
+    /// After `interruptBacklog` and a takeover, a removal of access counts at once, and an addition only with its keys.
+    func checkRolesOfBacklog(hasAllKeys: Bool) async throws {
+        guard destination.history?.moments.last?.featureLevel ?? 0 >= Feature.accessRecord.level else { return }
+        let roles = try await destination.connected { try await $0.users.roles() }
+        commands.require(!roles.contains(Self.removedRole), "a takeover keeps a role that was removed")
+        commands.require(
+            hasAllKeys || !roles.contains(Self.addedRole), "a takeover has a role that is newer than its keys")
     }
 
     private func mirroredRevision() async throws -> Int64 {

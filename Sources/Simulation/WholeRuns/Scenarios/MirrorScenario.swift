@@ -47,9 +47,10 @@ struct MirrorScenario {
         if first.code != 1 {
             if commands.happens(oneIn: 2) { try await findPlantedDifferences(flags) }
             if commands.happens(oneIn: 4) {
-                return try await takeOver(
-                    through: try await interruptBacklog(flags), of: source.history, knowsSource: true,
-                    hasUsers: hasUsers, role: nil)
+                let kept = try await interruptBacklog(flags)
+                let hasAllKeys = kept == source.revision
+                try await takeOver(through: kept, of: source.history, knowsSource: true, hasUsers: hasUsers, role: nil)
+                return try await checkRolesOfBacklog(hasAllKeys: hasAllKeys)
             }
         }
         // A mirror that was dropped has no copy.
