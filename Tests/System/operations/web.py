@@ -134,11 +134,11 @@ def check_keys(page, member):
 
 def check_registries(page, member, holdfast):
     page.click("Locks")
-    look(page, "locks", "backup.sh on db1", "waits (1)", MARKUP, "node-7", "election", "leader")
+    look(page, "locks", "backup.sh on db1", "waits (1)", MARKUP, "node-7", "election", "winner")
     who = json.loads(holdfast("lock", "--who", "jobs/nightly", "-w", "json"))["entries"]
     expect("lock --who", [(entry["held"], entry["label"]) for entry in who], [(True, "backup.sh on db1"), (False, MARKUP)])
     page.click("Leases")
-    look(page, "leases", "lock jobs/nightly", "scheduler/3", "member of shards")
+    look(page, "leases", "lock jobs/nightly", "scheduler/3", "worker of shards")
     page.click("Services")
     look(page, "services", "10.0.0.7:8080", MARKUP)
     # The page has to search past these keys.
@@ -153,7 +153,7 @@ def check_registries(page, member, holdfast):
     look(page, "topic", "billing", "37", "Published")
     page.click("Topics")
     page.click("$audit")
-    look(page, "journal", "name ann in users", "rules of namespace users", "member of group shards", "topic orders")
+    look(page, "journal", "name ann in users", "rules of namespace users", "worker of group shards", "topic orders")
     page.click("Unique names")
     page.click("users")
     look(page, "names", "account-1")

@@ -16,8 +16,8 @@ function lock({ name: encoded, etcd, length = 0, entries = [], delayed_milliseco
   return section([link("locks", { name, exact: 1 }, h("code", {}, format.name(name))), h("span", { class: "muted" }, ` ${kind}`)],
     delay > 0 && hint(`A minimum time, or the lock delay of a former holder, keeps it taken for ${format.duration(delay)} more.`),
     length > 0 && table(`Queue of ${format.name(name)}`, ["State", isElection ? "Announces" : "Process", "Since", "#Token", "Lease", !etcd && "Mode"].filter(Boolean), entries.map((entry, index) => [
-      entry.mode === "other key" ? entry.mode : entry.held && mayBeOld ? badge("warning", isElection ? "last known leader" : "last known holder")
-        : entry.held ? badge("ok", isElection ? "leader" : "holds") : `${isElection ? "candidate" : "waits"} (${index - holders + 1})`,
+      entry.mode === "other key" ? entry.mode : entry.held && mayBeOld ? badge("warning", isElection ? "last known winner" : "last known holder")
+        : entry.held ? badge("ok", isElection ? "winner" : "holds") : `${isElection ? "candidate" : "waits"} (${index - holders + 1})`,
       entry.label ? h("code", {}, format.name(format.bytes(entry.label), true)) : "unknown",
       since(entry.since_unix_seconds), entry.token, h("code", {}, format.hex(entry.lease)), ...(etcd ? [] : [entry.mode]),
     ]), "The queue is too long to be sorted here."),
@@ -44,7 +44,7 @@ function leasedKey(encoded) {
   const name = format.bytes(encoded);
   const [, registry, rest] = /^\0holdfast\/([^/]*)\/([^\0]*)/.exec(name) ?? [];
   if (registry === "lock") return h("div", {}, "lock ", link("locks", { name: rest, exact: 1 }, h("code", {}, format.name(rest))));
-  if (registry === "partition") return h("div", {}, "member of ", link("partitions", { group: rest.split("/")[0] }, h("code", {}, format.name(rest.split("/")[0]))));
+  if (registry === "partition") return h("div", {}, "worker of ", link("partitions", { group: rest.split("/")[0] }, h("code", {}, format.name(rest.split("/")[0]))));
   return h("div", {}, registry ? h("code", {}, format.name(`${registry}/${rest}`)) : link("key", { name }, h("code", {}, format.name(name, true))));
 }
 

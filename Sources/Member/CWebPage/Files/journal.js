@@ -32,7 +32,7 @@ const subjects = [
   [/^topic\/([^\0]*)\0c(.*)/s, (topic, name) => ["consumer ", code(name), " of topic ", code(topic)]],
   [/^topic\/([^\0]*)\0m/, (topic) => ["messages of topic ", code(topic)]],
   [/^topic\/([^\0]*)/, (topic) => ["topic ", code(topic)]],
-  [/^partition\/([^/]*)\/([a-z]+)/, (group, part) => [`${part} of group `, code(group)]],
+  [/^partition\/([^/]*)\/([a-z]+)/, (group, part) => [`${part === "member" ? "worker" : part} of group `, code(group)]],
   [/^partition-proposal\/([^/]*)/, (group) => ["plan of group ", code(group)]],
   [/^(unique\/|topic-|partition-rollback\/)/, () => null],
   [/(.*)/s, code],

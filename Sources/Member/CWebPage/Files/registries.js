@@ -84,7 +84,7 @@ export const names = {
   ],
 };
 
-// The partitions that have keys. Owners are positions among the members; -1 for none.
+// The partitions that have keys. Owners are positions among the workers; -1 for none.
 function assignments({ numbers = [], blocks = [] }, { partitions = [], loads_milli = [] } = {}) {
   const positions = new Map(numbers.map((number, index) => [number, index]));
   const loads = new Map(partitions.map((number, index) => [Number(number), Number(loads_milli[index]) / 1000]));
@@ -105,7 +105,7 @@ function describe({ number, owner, next, change, load }, members) {
   return h("title", {}, [`${number}: ${name(owner)}`, load !== undefined && `load ${loadText(load)}`, change || (next >= 0 && `moves to ${name(next)}`)].filter(Boolean).join(", "));
 }
 
-// A bar for each member, with a segment for each partition, hottest first.
+// A bar for each worker, with a segment for each partition, hottest first.
 function loadChart(all, { members = [], settings: { draining = [], cordoned = [] } = {} }, { hot = [] }) {
   const rows = members.map(({ name, weight = 1 }) => ({ name, weight, own: [], load: 0 }));
   for (const partition of all.filter(({ owner, load }) => owner >= 0 && load !== undefined)) {
@@ -129,9 +129,9 @@ function loadChart(all, { members = [], settings: { draining = [], cordoned = []
   const shown = rows.sort((a, b) => b.load / b.weight - a.load / a.weight).slice(0, loadRowsMax);
   return section("Load",
     hot.map(({ partition = 0, keys, load_milli }) => notice("warning", "The key ", h("code", {}, format.name(format.bytes(keys[0]))),
-      ` in partition ${partition} has a load of ${loadText(Number(load_milli) / 1000)}, more than a member's share. It cannot be divided.`)),
-    table("Load of the members", ["Member", "#Of its share", "#Load", "Partitions"], shown.map((row) => [code(row.name), `${Math.round(100 * row.load / (unit * row.weight))} %`, loadText(row.load), bar(row)])),
-    hint(`A segment is a partition, and the line is the member's share. A thin segment is being split or merged, or moves to the member of its color.${rows.length > loadRowsMax ? ` The ${loadRowsMax} hottest members are shown.` : ""}`));
+      ` in partition ${partition} has a load of ${loadText(Number(load_milli) / 1000)}, more than a worker's share. It cannot be divided.`)),
+    table("Load of the workers", ["Worker", "#Of its share", "#Load", "Partitions"], shown.map((row) => [code(row.name), `${Math.round(100 * row.load / (unit * row.weight))} %`, loadText(row.load), bar(row)])),
+    hint(`A segment is a partition, and the line is the worker's share. A thin segment is being split or merged, or moves to the worker of its color.${rows.length > loadRowsMax ? ` The ${loadRowsMax} hottest workers are shown.` : ""}`));
 }
 
 function picture(all, members) {
@@ -145,7 +145,7 @@ function picture(all, members) {
         const title = () => describe(partition, members);
         return [h("rect", { x, y, width: 9, height: 9, rx: 1, class: color(owner) }, title()), next >= 0 && h("circle", { cx: x + 4.5, cy: y + 4.5, r: 2.7, class: color(next) }, title())];
       })),
-    hint(`A square is a partition${all.length > cellsMax ? `; the first ${format.number(cellsMax)} are drawn` : ""}. A dot has the color of the member that it moves to.`),
+    hint(`A square is a partition${all.length > cellsMax ? `; the first ${format.number(cellsMax)} are drawn` : ""}. A dot has the color of the worker that it moves to.`),
   ];
 }
 
@@ -178,7 +178,7 @@ function group(response, loads) {
     ];
   });
   return [loads?.partitions && loadChart(all, response, loads), section(format.count(all.length, "partition"), paused && notice("warning", "Moves are paused."), picture(all, members),
-    table("Members of the group", ["Member", "Zone", "#Owns", "#Gives up", "#Gets", "Partitions"], rows))];
+    table("Workers of the group", ["Worker", "Zone", "#Owns", "#Gives up", "#Gets", "Partitions"], rows))];
 }
 
 function plan({ plan: id, moves = [] }) {
@@ -204,7 +204,7 @@ export const partitions = {
     parameters.group
       ? [when(results[paths.table], (response) => group(response, results[paths.loads]?.response)), results[paths.plan]?.response && plan(results[paths.plan].response)]
       : section(null, when(results[paths.groups], ({ groups = [], balances = [], next }) => [
-        table("Groups", ["Group", "#Partitions", "#Members", "Balance", "#Without owner", "#Moving"], groups.map((name, index) => groupRow(name, balances[index])), "No partition groups."),
+        table("Groups", ["Group", "#Partitions", "#Workers", "Balance", "#Without owner", "#Moving"], groups.map((name, index) => groupRow(name, balances[index])), "No partition groups."),
         pages("partitions", parameters, format.bytes(next)),
       ])),
   ],
