@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from harness import Cluster, Failure, Lab, Member, Server, run, wait_until
+from harness import Cluster, Failure, Lab, Member, Server, attempt, run, wait_until
 from harness.namespaces import Network
 
 # More than a new cluster has written to its log.
@@ -43,8 +43,13 @@ class Scene:
             run("fallocate", "--punch-hole", "--offset", LOG_BYTES, "--length", "1GiB", file)
 
     def fill_disk(self) -> None:
-        space = os.statvfs(self.follower.directory)
-        run("mount", "-o", f"remount,nr_blocks={space.f_blocks - space.f_bfree}", self.follower.directory)
+        def shrink() -> bool:
+            space = os.statvfs(self.follower.directory)
+            option = f"remount,nr_blocks={space.f_blocks - space.f_bfree}"
+            return attempt("mount", "-o", option, self.follower.directory).returncode == 0
+
+        # The kernel rejects a size below the current use, which grows while the member writes.
+        wait_until("the disk has no free block", shrink)
         self.leader.put("large", "x" * 2 * LOG_BYTES)
 
 
