@@ -142,6 +142,9 @@ class Play:
             os.kill(int(copy.lines("starts")[0]), signal.SIGKILL)
         else:
             copy.end_program(code)
+        # The child may have been doing the work.
+        if row.event == "exit with a child" and row.command in ("feed", *DONE):
+            code = 1
         if self.once or (row.command == "feed" and code != 0 and row.state == "running"):
             return self.finish(code)
         if row.state == "running":
