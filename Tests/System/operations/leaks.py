@@ -55,8 +55,7 @@ class Drill:
         self.call(OPERATOR, re.findall(rf"^\| {leak} \| `holdfast (.*?)`", PAGE.read_text(), re.MULTILINE)[0])
 
     def watch(self, folder: str, flags: str = "") -> Process:
-        # Members check passwords at a low priority, which takes long on a busy machine.
-        watch = self.lab.start("watch", *self.line(folder, f"watch shop/ --prefix --timeout 120s {flags}"))
+        watch = self.lab.start("watch", *self.line(folder, f"watch shop/ --prefix {flags}"))
         wait_until("the watch is open", lambda: self.call(OPERATOR, "put shop/key open") and "open" in watch.output())
         return watch
 

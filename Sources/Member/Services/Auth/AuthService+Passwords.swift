@@ -98,7 +98,8 @@ extension AuthService {
     private func workOnPasswords() {
         guard let job = passwords.begin() else { return }
         if passwordThread == nil {
-            passwordThread = try? WorkerThread(name: "passwords", hasLowPriority: true, for: member.loop)
+            // Clients wait for this work. At low priority it would outlast their timeouts on a busy machine.
+            passwordThread = try? WorkerThread(name: "passwords", for: member.loop)
         }
         guard let thread = passwordThread else {
             if let job = passwords.finish() {
