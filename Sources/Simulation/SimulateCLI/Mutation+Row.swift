@@ -263,7 +263,7 @@
                     "a change of users or policies is applied with a stale fencing token", whole: "fenced-change",
                     seeds: 40)
             case .stalledCommitsCountForLeases:
-                Row("cluster time runs on while a leader is frozen, or has no quorum", whole: "lease,pause", seeds: 40)
+                Row("cluster time runs on while a leader is frozen, or has no quorum", whole: "lease,outage", seeds: 40)
             case .staysAtSilentMember:
                 Row(
                     "a client keeps its calls at a member that does not respond to probes", minority: "pause", seeds: 40

@@ -121,6 +121,7 @@ package final class CommittedHistory {
         func report(_ invariant: Invariant, _ finding: String?) {
             if let finding { violate(invariant, "entry \(entry.index) \(finding)") }
         }
+        if !state.isMigrating { report(.l8, checkAdvance(to: entry.stamp)) }
         leases.passed(stamp: entry.stamp, term: entry.term)
         registries.passed(stamp: entry.stamp)
         guard let outcome = entry.outcome, let nested = entry.decodeCommand() else { return addMoment(state) }
@@ -315,6 +316,12 @@ package final class CommittedHistory {
     private func end(_ id: LeaseID) {
         guard let last = lives[id]?.indices.last, let from = lives[id]?[last].moments.lowerBound else { return }
         lives[id]?[last].moments = from..<moments.count
+    }
+
+    /// L8: an outage may use up at most a second of a lease, so no entry may advance cluster time by more.
+    private func checkAdvance(to stamp: UInt64) -> String? {
+        let advance = stamp - min(stamp, moments[now].time)
+        return advance > 1_000_000_000 && !leases.isEmpty ? "takes \(advance / 1_000_000) ms from all leases" : nil
     }
 
     /// L2: the leader must expire a lease soon after it is due. A leader may be slow, so only a long time with many

@@ -75,6 +75,8 @@ struct LeaseModel {
 
     subscript(id: LeaseID) -> Held? { held[id] }
 
+    var isEmpty: Bool { held.isEmpty }
+
     func due(by time: UInt64) -> [LeaseID] { held.filter { $0.value.deadline <= time }.keys.sorted() }
 
     /// An entry that contains no command.
