@@ -97,8 +97,7 @@
                     whole: "hold-calls,aimed-faults", seeds: 100)
             case .releaseIsNotRepeated:
                 Row(
-                    "a member does not repeat a release whose outcome is unknown",
-                    whole: "group-calls,topic-calls,aimed-faults", seeds: 200)
+                    "a worker does not repeat a release whose outcome is unknown", whole: "stuck-work", seeds: 8)
             case .takeTrustsOwnView:
                 Row("a member takes an item that is free only in its own view", whole: "queue-calls", seeds: 40)
             case .digestHasItemIDs:

@@ -33,6 +33,8 @@ struct CommandLineCall: @unchecked Sendable {
     var passwords: [String: String] = [:]
     /// The user that runs the command; nil for the client's user.
     var user: HoldfastClient.Configuration.User?
+    /// The only endpoint that the command gets; nil for all of the client's.
+    var endpoint: String?
     var programs: ScriptedPrograms?
     var isAtTerminal = false
     /// The output formats, of which one is drawn.

@@ -73,14 +73,18 @@ extension CommandWorkload {
     }
 
     /// `check` must report a member that does not run, and must report none in a healthy cluster.
-    fileprivate func check(_ worker: Worker) -> CommandLineCall {
+    ///
+    /// With all endpoints it waits for a frozen member. With one endpoint it has only that member's view of the others.
+    fileprivate func check(_ worker: Worker, at endpoint: String? = nil) -> CommandLineCall {
         let (calm, host, stopped) = (Calm(worker), worker.host, worker.host.stoppedMembers)
-        return CommandLineCall(["check"], formats: [.json]) { window, result in
+        var call = CommandLineCall(["check"], formats: [.json]) { window, result in
             let names = ["ok", "warning", "critical"]
             let worst = result.column("severity", of: "findings.").compactMap(names.firstIndex).max() ?? 0
             let hadAlarm = window.history?.moments.contains { if case .alarm = $0.command { true } else { false } }
+            // The member of one endpoint may have been removed.
             let isHealthy =
-                calm.holds && hadAlarm == false && window.history?.keys.first == 1 && !window.hasNoSpaceAtSomeMoment
+                endpoint == nil && calm.holds && hadAlarm == false && window.history?.keys.first == 1
+                && !window.hasNoSpaceAtSomeMoment
             guard !(worst == 2 && isHealthy), !(worst == 0 && window.hasNoSpaceThroughout) else { return [] }
             let isBlamed = result.column("text", of: "findings.").contains { text in
                 ["does not respond", "does not catch up"].contains { text.contains($0) }
@@ -90,6 +94,8 @@ extension CommandWorkload {
             }
             return [CommandLineCall.Ending(code: Int32(worst)) { _ in ["severity": names[worst]] }]
         }
+        call.endpoint = endpoint
+        return call
     }
 
     /// At a terminal, `top` redraws the screen continuously, unless it has `--once`.
@@ -126,7 +132,10 @@ struct CheckWorkload: ModelWorkload {
     init(_ host: WorkloadHost) { commands = CommandWorkload(host) }
 
     func work(_ worker: Worker) async throws {
-        try await worker.makeCalls(every: .seconds(1)) { try await commands.run(commands.check(worker), worker) }
+        try await worker.makeCalls(every: .seconds(1)) {
+            let endpoint = worker.happens(oneIn: 2) ? nil : worker.pick(worker.client.configuration.endpoints)
+            try await commands.run(commands.check(worker, at: endpoint), worker)
+        }
     }
 }
 

@@ -19,7 +19,7 @@ struct CommonSettings {
 
     init(for call: CommandLineCall, in format: CommandOutput.Format, _ worker: Worker) {
         passwords = call.passwords
-        let endpoints = worker.client.configuration.endpoints.joined(separator: ",")
+        let endpoints = call.endpoint ?? worker.client.configuration.endpoints.joined(separator: ",")
         switch worker.draw(below: 4) {
         case 0: (flags, variables["HOLDFAST_ENDPOINTS"]) = (["--endpoints", endpoints], ",")
         case 1: variables["ETCDCTL_ENDPOINTS"] = endpoints

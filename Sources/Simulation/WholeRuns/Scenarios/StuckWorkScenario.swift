@@ -54,6 +54,7 @@ struct StuckWorkScenario: Sendable {
                 try await checkListOfLocks(client)
             }
         }
+        try await handOverThroughOutage()
     }
 
     // MARK: Healthy work
@@ -89,6 +90,32 @@ struct StuckWorkScenario: Sendable {
             run { try await quiet.consume(inGroup: "wide", partitions: 6) { _ in } }
             // This consumer's message has waited for longer than the time limit of the check.
             run(after: 6) { try await quiet.consume(as: "nightly") { _ in try await commands.sleep(for: .seconds(2)) } }
+        }
+    }
+
+    /// The cluster stops between the end of the work and its release, for longer than a call waits. The sessions outlast that.
+    private func handOverThroughOutage() async throws {
+        var brief = try site.configuration()
+        brief.requestTimeout = .seconds(1)
+        try await HoldfastClient.connected(with: brief) { client in
+            let (group, begun, ended) = (client.partitions(of: "outage"), Guarded(0), Guarded(0))
+            try await group.configure(partitions: 2)
+            async let _ = group.join(as: PartitionMember("first"), timeToLive: .seconds(600)) { _ in
+                begun.change { $0 += 1 }
+                try? await idle()
+                if ended.value == 0 { site.stop() }
+                ended.change { $0 += 1 }
+            }
+            try await commands.waitUntilNil { begun.value == 2 ? nil : "a worker gets no partitions" }
+            async let _ = restarting {
+                try await group.join(as: PartitionMember("next")) { _ in free("outage") }
+            }
+            try await commands.waitUntilNil { ended.value > 0 ? nil : "no partition is recalled for a new worker" }
+            try await commands.sleep(for: .seconds(3))
+            try await commands.start(site)
+            try await commands.waitUntilNil {
+                freed.value.contains("outage") ? nil : "an outage has stopped a handover"
+            }
         }
     }
 
