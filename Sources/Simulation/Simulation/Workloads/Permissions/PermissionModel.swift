@@ -147,12 +147,17 @@ struct PermissionModel {
 
     // MARK: R1
 
+    /// A certificate can name a user who does not exist. Any change ends such a login.
+    private func holds(_ login: Principal) -> Bool {
+        logins.holds(login) && (users[login.user] != nil || login.revision.number >= revision)
+    }
+
     private mutating func check(
         _ requirements: [RequiredAccess]?, of principal: Principal, _ index: UInt64, _ outcome: Outcome
     ) {
         let user = principal.user
         let isOutdated = outcome.result == .success(.denied(.oldRevision))
-        if isEnabled, requirements != nil || (logins.knowsLives && isRoot(user)), !logins.holds(principal) {
+        if isEnabled, requirements != nil || (logins.knowsLives && isRoot(user)), !holds(principal) {
             if !isOutdated { find("entry \(index) accepts a login of \(user.text) that has ended") }
             return
         }
@@ -177,7 +182,7 @@ struct PermissionModel {
     mutating func checkReads(at index: UInt64) {
         for read in reads.removeValue(forKey: index) ?? [] {
             let user = read.principal?.user
-            let hasEnded = isEnabled && read.principal.map(logins.holds) == false
+            let hasEnded = isEnabled && read.principal.map(holds) == false
             if hasEnded != (read.rejection == .oldRevision) {
                 find("a read after entry \(index) is wrong about whether the login of \(user?.text ?? "") has ended")
             }
