@@ -111,11 +111,11 @@ extension CommittedHistory {
     }
 
     /// Whether these are earlier users and roles that lack only access which was revoked since, and that allow no more
-    /// than those of some moment from `revision` on.
+    /// than those of some moment from `revision` on. Without authentication they would allow everything.
     private func isHeldBack(_ rules: PermissionModel, at revision: Int64) -> Bool {
         let (models, moment) = (permissions.map(\.model), moments(at: revision).lowerBound)
         let first = permissions.lastIndex { $0.moment <= moment } ?? 0
-        return models[first...].contains { rules.allowsNoMore(than: $0) }
+        return models[first...].contains { rules.allowsNoMore(than: $0) && (rules.isEnabled || !$0.isEnabled) }
             && (0..<first).contains { rules.isLimited(from: models[$0], by: models[$0...]) }
     }
 

@@ -12,7 +12,7 @@ struct PermissionModel {
 
     private(set) var finding: String?
     private var reads: [UInt64: [Read]]
-    private var isEnabled = false
+    private(set) var isEnabled = false
     /// Counts the changes of users and roles.
     private var revision: UInt64 = 1
     private var logins = LoginModel(AuthStore())
