@@ -53,7 +53,9 @@
                     "a candidate gives up when a compaction overtakes its watch", whole: "compaction,register",
                     seeds: 40)
             case .fullDiskEndsCampaign:
-                Row("campaigns, workers and consumers end when a disk is full", whole: "election,full-store", seeds: 40)
+                Row(
+                    "workers and consumers end when the store is full", whole: "partition,consumer-group,full-store",
+                    seeds: 40)
             case .handsOutSpentSession:
                 Row(
                     "a session whose grant waited for the quorum is handed out with little time left",
@@ -260,7 +262,8 @@
                     seeds: 40)
             case .plainWriteIgnoresFences:
                 Row(
-                    "a change of users or policies is applied with a stale fencing token", whole: "fenced-change",
+                    "a change of users or policies is applied with a stale fencing token",
+                    whole: "fenced-change,upgrade",
                     seeds: 40)
             case .stalledCommitsCountForLeases:
                 Row("cluster time runs on while a leader is frozen, or has no quorum", whole: "lease,outage", seeds: 40)
