@@ -105,8 +105,10 @@ extension CallRouter {
         if reconnects.nextAt + limits.doubtFor <= now { reconnects.count = 0 }
         let index = stuck[reconnects.count % stuck.count]
         reconnects.count += 1
-        let longest = members[index].health == .slow ? limits.restMax * 8 : limits.restMax
-        reconnects.nextAt = now + pause(limits.rest, longest, times: reconnects.count)
+        let isSlow = members[index].health == .slow
+        // An election uses up the first attempts, and a load balancer may then choose the sick member several times.
+        let doublings = isSlow || hasSeveralLinks ? reconnects.count : reconnects.count / limits.reconnectsForPause
+        reconnects.nextAt = now + pause(limits.rest, isSlow ? limits.restMax * 8 : limits.restMax, times: doublings)
         if members[index].isReady, !members[index].isProbed { ask(index, now, &effects) }
         effects.append(.connectAgain(EndpointID(index: index)))
     }

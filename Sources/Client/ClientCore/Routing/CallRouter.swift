@@ -137,6 +137,8 @@ public struct RouterLimits: Hashable, Sendable {
     public var connectionGrace: Duration = .milliseconds(250)
     /// With a single link: how many new connections a call waits for, if its member has a full disk or a CORRUPT alarm.
     public var reconnectsForCall = 5
+    /// With a single link whose member cannot serve: after how many new connections the pause between them doubles.
+    public var reconnectsForPause = 3
 
     public init() {}
 }
