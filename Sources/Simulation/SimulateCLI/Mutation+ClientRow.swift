@@ -52,7 +52,7 @@
             case .statusHidesFailedMember:
                 Row("`endpoint status` exits with 0 although a member has not responded", whole: "commands", seeds: 100)
             case .checkTrustsOldReports:
-                Row("`check` counts a member that has just stopped as healthy", whole: "check", seeds: 60)
+                Row("`check` counts a member that has just stopped as healthy", minority: "check,pause", seeds: 20)
             case .checkDoesNotWaitForReports:
                 Row("`check` blames a healthy member whose report is under way", whole: "check", seeds: 60)
             case .tryLockHidesError:

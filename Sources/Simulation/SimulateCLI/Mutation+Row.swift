@@ -198,7 +198,7 @@
             case .sequenceGoesOnAfterRecovery:
                 Row("a sequence goes on from its copy after a restore or a takeover", whole: "backup", seeds: 40)
             case .takeoverDropsUsers:
-                Row("a takeover leaves out the users of the first site", whole: "mirror,authentication", seeds: 40)
+                Row("a takeover leaves out the users of the first site", whole: "mirror-steps", seeds: 60)
             case .forcedClusterDropsCopy:
                 Row("--force-new-cluster drops the copy of a mirror", whole: "mirror,forced-cluster", seeds: 40)
             case .mirrorCompletesBeforeChanges:
