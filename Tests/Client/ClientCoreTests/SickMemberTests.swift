@@ -68,6 +68,13 @@ import Testing
         #expect(step(.ended(ticket, .unfit)) == [.settle(ticket, mayBeApplied: false)])
     }
 
+    @Test mutating func `a full disk is not the result while the others elect a leader`() {
+        call()
+        step(.connected(two))
+        step(.probed(two, .unable, askedAt: now))
+        #expect(!step(.ended(ticket, .unfit)).contains(.settle(ticket, mayBeApplied: false)))
+    }
+
     @Test mutating func `an error about the login does not confirm a member`() {
         step(.heard(one, askedAt: now))
         #expect(call() == [.send(ticket, to: one, within: .seconds(2), .failsOver)])

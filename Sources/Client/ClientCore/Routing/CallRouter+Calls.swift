@@ -128,7 +128,10 @@ extension CallRouter {
         case .unfit:
             members[member.index].setHealth(.unable, at: now)
             connectAgain(now, &effects)
-            isRetried = hasAlternative(to: member) ? call.attempts <= linkCount : mayReachAnother(for: call, now)
+            // Whatever the health of the others: a leader with a full disk hands over, so they briefly have no leader.
+            call.unfitAttempts += 1
+            let others = members.count { $0.isReady || $0.isConnecting } - call.unfitAttempts
+            isRetried = others > 0 || mayReachAnother(for: call, now)
         case .failed(let isPassing, let effect):
             if effect != .notApplied { call.mayBeApplied = effect == .unknown }
             isRetried = isPassing && (call.plan.isRepeatable || effect != .unknown)

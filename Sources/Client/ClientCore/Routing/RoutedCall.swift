@@ -9,6 +9,8 @@ struct RoutedCall: Sendable {
     var attempts = 0
     /// The attempts that failed only after a long wait.
     var slowAttempts = 0
+    /// The attempts that met a full disk or a CORRUPT alarm.
+    var unfitAttempts = 0
     var isUnderWay = false
     /// When the last attempt was sent, and how.
     var sentAt = Instant(nanoseconds: 0)
