@@ -18,7 +18,9 @@ final class RewriteWorkload: Workload {
     private static let key = Array("~marker".utf8)
     /// A marker is this prefix and its number in two bytes. The prefix cannot be taken for the number of a key-value
     /// request.
-    private static let markerStart = Array("MARKER".utf8)
+    private static let markerStart = Array("MARK".utf8)
+    /// Ends a marker. Without it, a marker that a file stores in two pieces could be read with a wrong number.
+    private static let markerEnd = Array("ER".utf8)
     /// More disk operations than most rewrites have.
     private static let crashOperationsMax = 80
 
@@ -73,7 +75,7 @@ final class RewriteWorkload: Workload {
 
     private func writeMarker(at member: SimulatedMember) {
         written += 1
-        let value = Self.markerStart + [UInt8(written >> 8), UInt8(written & 0xFF)]
+        let value = Self.markerStart + [UInt8(written >> 8), UInt8(written & 0xFF)] + Self.markerEnd
         let request = Request(
             id: RequestID(Self.firstRequestID + UInt64(written)),
             operation: .write(command: Command.put(PutOperation(key: Self.key, value: value)).encode()),
@@ -116,7 +118,9 @@ final class RewriteWorkload: Workload {
         var (found, at) = ([UInt16](), 0)
         let (first, length) = (markerStart[0], markerStart.count)
         while at + length + 2 <= bytes.count {
-            if bytes[at] == first, bytes[at...].starts(with: markerStart) {
+            if bytes[at] == first, bytes[at...].starts(with: markerStart),
+                bytes[(at + length + 2)...].starts(with: markerEnd)
+            {
                 found.append(UInt16(bytes[at + length]) << 8 | UInt16(bytes[at + length + 1]))
             }
             at += 1
