@@ -73,7 +73,10 @@ final class PermissionWorkload: Workload {
     func principal(of call: ClientCall, number: Int, at member: SimulatedMember) -> Principal? {
         guard let state = member.process?.replica.state, state.auth.isEnabled else { return nil }
         let user = world.workloads.areActive ? administration.user(of: call.client, number: number) : .root
-        // A retry keeps its user: with another one it would be another operation.
+        // A retry keeps its user: with another one, also a new one of the same name, it would be another operation.
+        if let first = call.principal, state.auth.hasLifeEnded(Principal(first.user, at: first.revision)) {
+            return first
+        }
         return administration.login(of: call.principal?.user ?? user, withCertificate: number % 2 == 0, in: state)
     }
 
