@@ -79,9 +79,7 @@ def start(lab: Lab, network: Network, server: Server, disks: contextlib.ExitStac
     if is_full and not disks.enter_context(lab.small_disk(follower.directory.name, "400m")):
         raise Failure("no small disk can be mounted")
     cluster.start()
-    identifier = leader.call("maintenance/status")["header"]["member_id"]
-    cluster.leader().call("maintenance/transfer-leadership", targetID=identifier)
-    wait_until("the second member leads", leader.is_leader)
+    cluster.move_leader(to=leader)
     scene = Scene(lab, network, disks, cluster, leader, follower)
     if is_full:
         scene.free_log_space()

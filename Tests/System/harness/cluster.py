@@ -8,7 +8,7 @@ from pathlib import Path
 from signal import SIGKILL
 from typing import TYPE_CHECKING, Self
 
-from .api import Endpoint
+from .api import Endpoint, Rejected
 from .checks import Failure, Word, run, wait_until
 from .ports import free_port
 from .processes import Process
@@ -80,6 +80,9 @@ class Member(Endpoint):
             return self.is_running() and self.metrics()["etcd_server_is_leader"] == 1
         return False
 
+    def identifier(self) -> str:
+        return str(self.call("maintenance/status")["header"]["member_id"])
+
     def stop(self) -> int:
         """Sends SIGTERM, and returns the exit code."""
         return self.process.stop()
@@ -122,6 +125,23 @@ class Cluster:
 
     def leader(self) -> Member:
         return wait_until("there is a leader", lambda: next((member for member in self if member.is_leader()), None))
+
+    def common_leader(self) -> str | None:
+        """The ID of the leader, if all members follow the same one."""
+        leaders = {member.call("maintenance/status").get("leader") for member in self}
+        return leaders.pop() if len(leaders) == 1 else None
+
+    def move_leader(self, to: Member) -> None:
+        """Returns when all members follow the new leader."""
+        target = to.identifier()
+
+        def is_moved() -> bool:
+            # The request is rejected if the leader has changed since it was looked up.
+            with contextlib.suppress(Rejected):
+                self.leader().call("maintenance/transfer-leadership", targetID=target)
+            return self.common_leader() == target
+
+        wait_until(f"{to.name} leads", is_moved)
 
     def save_backup(self) -> Path:
         backup = self.lab.folder / f"{self.name}.db"

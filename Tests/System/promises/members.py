@@ -11,7 +11,7 @@ import socket
 from holdfast_client import Client, Settings
 from shell import Shell
 
-from harness import Lab, attempt, encode, expect, skip, wait_until
+from harness import Cluster, Lab, attempt, encode, expect, skip, wait_until
 from harness.api import rejection
 from harness.certificates import Authority
 from harness.ports import free_port
@@ -34,7 +34,7 @@ def test_check_counts_learners_apart(lab: Lab) -> None:
 def test_missed_move(lab: Lab) -> None:
     cluster = lab.cluster().start()
     first, moved, absent = cluster
-    identity = moved.call("maintenance/status")["header"]["member_id"]
+    identity = moved.identifier()
     Shell(first).until("holdfast put all started")
     absent.stop()
     Shell(first)("holdfast put a b")
@@ -49,7 +49,7 @@ def test_missed_move(lab: Lab) -> None:
 
 def test_wrong_url_keeps_the_quorum(lab: Lab) -> None:
     first, moved, absent = lab.cluster().start()
-    identity = moved.call("maintenance/status")["header"]["member_id"]
+    identity = moved.identifier()
     Shell(first).until("holdfast put all started")
     absent.stop()
     Shell(first)("holdfast put a b")
@@ -156,12 +156,19 @@ def test_errors_name_the_member(lab: Lab) -> None:
     sh.fails("holdfast move-leader m0", "m0 is unreachable")
 
 
+def mark_first_member_corrupt(cluster: Cluster) -> None:
+    """Waits until it has handed over, because a write during a change of leader may have an unknown outcome."""
+    corrupt, own = cluster[0], cluster[0].identifier()
+    cluster.move_leader(to=corrupt)
+    corrupt.call("maintenance/alarm", action="ACTIVATE", memberID=own, alarm="CORRUPT")
+    wait_until("it knows its alarm", lambda: "CORRUPT" in corrupt.fetch("/health")[1])
+    wait_until("another member leads", lambda: cluster.common_leader() not in (None, own))
+
+
 def test_etcdctl_leaves_a_corrupt_member(lab: Lab) -> None:
     cluster = lab.cluster().start()
     sh, corrupt = Shell(cluster[1]), cluster[0]
-    own = corrupt.call("maintenance/status")["header"]["member_id"]
-    sh.member.call("maintenance/alarm", action="ACTIVATE", memberID=own, alarm="CORRUPT")
-    wait_until("it knows its alarm", lambda: "CORRUPT" in corrupt.fetch("/health")[1])
+    mark_first_member_corrupt(cluster)
     etcdctl = f"etcdctl --command-timeout 60s --dial-timeout 60s --endpoints {cluster.endpoints}"
     sh(f"for n in $(seq 10); do {etcdctl} put a value; {etcdctl} get a; done")
     sh.fails(f"etcdctl --endpoints {corrupt.endpoint} put a b", "corrupt cluster")
@@ -203,8 +210,7 @@ def test_gateway_leaves_a_corrupt_member(lab: Lab) -> None:
     gateway = sh.start("gateway", f"holdfast gateway start --listen-addr 127.0.0.1:{port} "
                                   f"--endpoints {cluster.endpoints}")
     gateway.wait_for_output("ready to proxy")
-    member = cluster[0].call("maintenance/status")["header"]["member_id"]
-    sh.member.call("maintenance/alarm", action="ACTIVATE", alarm="CORRUPT", memberID=member)
+    mark_first_member_corrupt(cluster)
     sh.until(f"for n in $(seq 9); do holdfast get k --endpoints 127.0.0.1:{port}; done")
     sh.until(f"holdfast member remove {cluster[0].name}")
     sh.until("holdfast check | grep '^warning: CORRUPT alarm .* which was removed'")
