@@ -55,6 +55,29 @@ import Testing
         cluster.becomesLevel()
     }
 
+    @Test("a change with a fencing token holds writes only until the log is applied", arguments: [false, true])
+    func fencedChangeHoldsWrites(_ isForwarded: Bool) throws {
+        var (cluster, leader, followers) = try SimulatedCluster.led()
+        let step = MembershipChange.Step.update(leader, peerURLs: SimulatedCluster.urls(of: leader))
+        var writes = [cluster.put("k", at: leader)]
+        let change = cluster.operate(
+            .changeMembership(MembershipChange([step], fences: [Fence(.queue([1]), token: 5)])),
+            at: isForwarded ? followers[0] : leader)
+        // Overlapping writes, so that the log is never applied completely unless some are held.
+        for _ in 0..<100 where cluster[leader]?.holdsWrites == false {
+            writes.append(cluster.put("k", at: leader))
+            cluster.run(until: cluster.later(50_000))
+        }
+        #expect(cluster[leader]?.holdsWrites == true)
+        writes.append(cluster.put("k", at: leader))
+        #expect(cluster.run(milliseconds: 1_000) { run in writes.dropLast().allSatisfy(run.isApplied) })
+        #expect(cluster[leader]?.holdsWrites == false)
+        #expect(cluster[leader]?.pending.held.isEmpty == true)
+        #expect(cluster.run(milliseconds: 1_000) { run in writes.allSatisfy(run.isApplied) })
+        _ = cluster.settle(change)
+        #expect(cluster.rejection(of: change) == .membership(.staleToken))
+    }
+
     @Test("an invalid change is rejected with the reason and has no effect")
     func rejections() throws {
         var (cluster, leader, followers) = try SimulatedCluster.led(spares: 2)

@@ -20,8 +20,10 @@ struct Leadership: Sendable {
     var sweptThrough: LogIndex?
     /// Whether its entries are no longer committed.
     var isStalled = false
-    /// The tick until which it appends no writes, because a change of the members waits for the end of the log.
-    var holdsWritesUntil: UInt64 = 0
+    /// The last tick at which it appends no writes, while a change of the members waits for the end of the log.
+    var holdsWritesUntil: UInt64?
+    /// That change, if another member has forwarded it.
+    var waitingChange: ForwardedOperation?
     /// The last request of each member that was appended or rejected.
     private var forwarded: [MemberID: ForwardedSequence] = [:]
     /// The leadership transfers that other members have forwarded, while they are in progress.

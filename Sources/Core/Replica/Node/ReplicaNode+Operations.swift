@@ -23,6 +23,8 @@ extension ReplicaNode {
         case begun
         /// The operation may be possible soon, perhaps on another leader.
         case notNow
+        /// The change has fencing tokens, and the leader holds writes until it can check them.
+        case atEndOfLog
         case rejected(MembershipError)
     }
 
@@ -40,7 +42,7 @@ extension ReplicaNode {
         }
         switch begin(change, header, waitedForBy: waiter, &effects) {
         case .begun: break
-        case .notNow: hold([request], &effects)
+        case .notNow, .atEndOfLog: hold([request], &effects)
         case .rejected(let reason): effects.reject(request.id, .membership(reason))
         }
     }
@@ -57,7 +59,8 @@ extension ReplicaNode {
         do throws(MembershipError) {
             steps = try validate(change, acknowledging: .zero)
             guard fitsEntry(steps) else { throw .addressTooLong }
-            guard try isProbed(change, &effects), try areChecked(change.fences) else { return .notNow }
+            guard try isProbed(change, &effects) else { return .notNow }
+            guard try areChecked(change.fences) else { return .atEndOfLog }
             leadership?.endProbe(for: change)
         } catch {
             if error == .staleToken { leadership?.endProbe(for: change) }
@@ -121,17 +124,33 @@ extension ReplicaNode {
     /// Whether the fencing tokens have been checked at the end of the log. Throws if one is stale. The leader must
     /// check them, because a configuration takes effect when it is appended, and no member can reject it later.
     ///
-    /// Returns false while the log is not applied completely. Writes are then held, and the change is retried.
+    /// Returns false while the log is not applied completely. Writes are then held until `endHoldOfWrites`.
     private mutating func areChecked(_ fences: [Fence]) throws(MembershipError) -> Bool {
         guard !fences.isEmpty else { return true }
         #if Mutations
             if hasMutation(.memberChangeSkipsTokens) { return true }
         #endif
-        let isApplied = appliedIndex == raft.lastIndex && !state.isApplying
-        leadership?.holdsWritesUntil = isApplied ? 0 : ticks + UInt64(options.electionTicks / 2)
-        guard isApplied else { return false }
+        guard isLogApplied else {
+            let until = leadership?.holdsWritesUntil ?? ticks + UInt64(options.electionTicks / 2)
+            leadership?.holdsWritesUntil = until
+            return false
+        }
         guard state.rejection(of: fences, at: clusterTime(at: now)) == nil else { throw .staleToken }
         return true
+    }
+
+    var isLogApplied: Bool { appliedIndex == raft.lastIndex && !state.isApplying }
+
+    /// Decides the changes that have waited for the end of the log, and then appends the held writes. If the wait has
+    /// timed out, the changes start again after these writes.
+    mutating func endHoldOfWrites(_ effects: inout Effects) {
+        let forwarded = leadership?.waitingChange.take()
+        leadership?.holdsWritesUntil = nil
+        if let forwarded {
+            respond(to: forwarded, isLogApplied ? begin(forwarded, &effects) : .notNow, &effects)
+        }
+        if isLogApplied { operate(pending.held.removeAll(where: \.isMembershipChange), &effects) }
+        handOverHeld(&effects)
     }
 
     private var hasBegunTerm: Bool {
@@ -205,7 +224,7 @@ extension ReplicaNode {
         }
         switch beginTransfer(to: target, &effects) {
         case .begun: pending.transfers.append(transfer)
-        case .notNow: hold([request], &effects)
+        case .notNow, .atEndOfLog: hold([request], &effects)
         case .rejected(let reason): effects.reject(request.id, .membership(reason))
         }
     }
@@ -264,20 +283,25 @@ extension ReplicaNode {
         else { return }
         let last = ForwardedSequence(incarnationID: header.incarnationID, sequence: header.sequence)
         leadership?.recordForwarded(last, by: sender, in: operation.term)
-        switch begin(operation.operation, header, &effects) {
+        respond(to: operation, begin(operation, &effects), &effects)
+    }
+
+    private mutating func respond(to operation: ForwardedOperation, _ decision: Decision, _ effects: inout Effects) {
+        let header = operation.header
+        switch decision {
         case .begun: break
-        case .notNow:
+        case .atEndOfLog where leadership?.waitingChange == nil: leadership?.waitingChange = operation
+        case .notNow, .atEndOfLog:
             let rejection = ForwardError(
                 term: operation.term, incarnationID: header.incarnationID, sequences: [header.sequence])
-            effects.send.append(PeerEnvelope(to: sender, message: .forwardRejection(rejection)))
+            effects.send.append(PeerEnvelope(to: header.origin, message: .forwardRejection(rejection)))
         case .rejected(let reason): reject(header, reason, &effects)
         }
     }
 
-    private mutating func begin(
-        _ operation: ForwardedOperation.Operation, _ header: ProposalHeader, _ effects: inout Effects
-    ) -> Decision {
-        switch operation {
+    private mutating func begin(_ forwarded: ForwardedOperation, _ effects: inout Effects) -> Decision {
+        let header = forwarded.header
+        switch forwarded.operation {
         case .change(let change): return begin(change, header, &effects)
         case .transfer(let target):
             let decision = beginTransfer(to: target, &effects)

@@ -11,7 +11,7 @@ extension ReplicaNode {
     var isCommitStalled: Bool { leadership?.isStalled == true }
 
     /// Whether this member is the leader, and holds writes instead of appending them.
-    var holdsWrites: Bool { isCommitStalled || ticks < leadership?.holdsWritesUntil ?? 0 }
+    var holdsWrites: Bool { isCommitStalled || leadership?.holdsWritesUntil != nil }
 
     mutating func followCommits(_ effects: inout Effects) {
         let isWaiting = raft.commitIndex < raft.lastIndex || isDiskFull

@@ -107,6 +107,7 @@ public struct ReplicaNode: Sendable {
         }
         if mode != .closing { advanceRepair(&effects) }
         apply(&effects)
+        if let until = leadership?.holdsWritesUntil, isLogApplied || ticks > until { endHoldOfWrites(&effects) }
         if state.hasNewSweeps { keepSweeping(&effects) }
         boundClock()
         checkInvariants()

@@ -58,6 +58,10 @@ extension Request {
         return copy
     }
 
+    var isMembershipChange: Bool {
+        if case .changeMembership = operation { true } else { false }
+    }
+
     var isWrite: Bool {
         switch operation {
         case .write: true
