@@ -22,6 +22,7 @@ from holdfast_client import (
     Put,
     Session,
     Settings,
+    Unavailable,
     _cluster,
     _entries,
     _holds,
@@ -372,6 +373,18 @@ def check_suspension() -> None:
 
 def test_suspension(_: Lab) -> None:
     check_suspension()
+
+
+def test_removed_request(_: Lab) -> None:
+    async def wait() -> None:
+        scene.occupy(20)
+        describe = scene.model.locks_describe
+        scene.model.locks_describe = lambda request: (scene.model.queue.clear(), describe(request))[1]
+        async with scene.client.lock("job", wait=0.5):
+            pass
+
+    scene = Scene()
+    expect("a lock that nobody holds is not called busy", scene.play(wait()), Unavailable)
 
 
 def check_warnings() -> None:

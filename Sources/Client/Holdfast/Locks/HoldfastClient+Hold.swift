@@ -197,10 +197,8 @@ extension QueueEntry {
                     try await session.client.pause(for: min(max(deadline - .now, .zero), backoff.next()))
                 }
             } while .now < deadline
-            guard try await isBlocked() else {
-                return try await wait(within: session.client.configuration.requestTimeout)
-            }
         }
+        guard try await isBlocked() else { return try await wait(within: session.client.configuration.requestTimeout) }
         var busy = HoldfastError(
             .timedOut, .notApplied,
             "other clients hold \(wanted.resources.joined(separator: " or ")), or wait ahead of this one")

@@ -21,6 +21,8 @@ LOCKS = "/holdfast/v1/locks"
 # A Take that waits keeps its turn and its request ID open, so longer waits, and more of them, would delay other writes.
 _TAKE_SECONDS_MAX, _WAITING_TAKES_MAX = 0.25, 96
 _FIRST_REPORT_SECONDS, _REPORT_SECONDS = 1.0, 3.0
+# Describe lists only the beginning of a longer queue.
+_DESCRIBED_PLACES_MAX = 1000
 
 
 @dataclass(frozen=True)
@@ -148,7 +150,10 @@ class Entry:
             call = Call(f"{LOCKS}/describe", queue, check=self._check)
             call.deadline = self.client._until(_holds.BRIEF_SECONDS)
             places = (await self.client._cluster.call(call)).get("places", [])
-            if not any(place.get("held") and int(place["token"]) == self.token for place in places):
+            own = [place for place in places if int(place["token"]) == self.token]
+            if not own and len(places) < _DESCRIBED_PLACES_MAX:
+                raise LockLost(f"the request for the {self.terms.title} was removed", code="STALE_TOKEN")
+            if not any(place.get("held") for place in own):
                 raise self._busy()
 
     def _queues(self) -> list[JSON]:
