@@ -369,17 +369,32 @@ final class ScheduledBackups {
 
     @_optimize(none)
     private func save(_ state: CoordinationState) {
-        let (now, began) = (Self.unixSeconds, Clocks.monotonic())
-        // Rounded up, so that a restore to a moment never begins with a backup that has later writes.
-        let backup = ArchiveFolder.Backup(unixSeconds: now + 1, index: state.appliedIndex, isEncrypted: folder.encrypts)
+        let now = Self.unixSeconds
         collect()
         writeChunk()
+        closeLog()
         if chunk == nil { beginCollecting(after: state.appliedIndex) }
         recordTimeline(at: state.appliedIndex)
         let (hadGap, gaps) = (schedule.hasGap, metrics.logGaps)
         (phase, beginsFile, schedule.lastAttempt) = (.saving, true, now)
         let copy = SecondCopy()
         (self.copy, delaysSnapshotSince) = (copy, nil)
+        // After a crash the log continues at the newest backup, so the log before that backup must be durable first.
+        submit(to: logThread) {
+        } then: { [unowned self] in
+            guard !shared.isStopping.load(ordering: .relaxed) else { return }
+            write(state, takenAt: now, copy: copy, hadGap: hadGap, gaps: gaps)
+        }
+    }
+
+    /// - Parameters:
+    ///   - hadGap: whether the log had a gap when the state was taken.
+    ///   - gaps: the number of gaps until then.
+    @_optimize(none)
+    private func write(_ state: CoordinationState, takenAt now: Int64, copy: SecondCopy, hadGap: Bool, gaps: UInt64) {
+        let began = Clocks.monotonic()
+        // Rounded up, so that a restore to a moment never begins with a backup that has later writes.
+        let backup = ArchiveFolder.Backup(unixSeconds: now + 1, index: state.appliedIndex, isEncrypted: folder.encrypts)
         submit(to: backupThread) { [shared, folder, clusterID = member.clusterID, space = space(for: state)] in
             var deletedLogs = 0
             let result = Result { () throws(ArchiveError) in
