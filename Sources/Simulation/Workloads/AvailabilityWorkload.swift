@@ -101,8 +101,10 @@ package final class AvailabilityWorkload: Workload {
 
     private func startWatches(_ worker: Worker) async throws {
         let key = Key("watched/\(worker.name)")
-        try await repeatedly(.newWatch, upTo: .milliseconds(600), worker) { began in
+        try await repeatedly(.newWatch, upTo: .milliseconds(600), worker) { prepared in
             let before = try await worker.client.put(key, "before")
+            checkLatency(of: .calls, since: prepared)
+            let began = host.now
             do {
                 try await worker.client.withWatch(of: .key(key)) { changes in
                     try await worker.client.put(key, "after")
@@ -196,9 +198,17 @@ package final class AvailabilityWorkload: Workload {
         }
     }
 
-    /// Counts only the time within the phase in which it began, and after the time for adaptation.
+    /// Checks the latency, and keeps it for the median of its phase.
     private func record(_ activity: Activity, since began: Duration) {
         host.log("\(activity.rawValue) took \(host.now - began)")
+        checkLatency(of: activity, since: began)
+        guard let start = host.healthyPhase(at: began)?.lowerBound else { return }
+        guard began >= start + Self.adaptationTime || start == .zero else { return }
+        latencies.change { $0[activity, default: [:]][start, default: []].append(host.now - began) }
+    }
+
+    /// Counts only the time within the phase in which it began, and after the time for adaptation.
+    private func checkLatency(of activity: Activity, since began: Duration) {
         if knowsMembers, let since = host.leaderSilentSince, host.now - max(began, since) > Self.failoverTimeMax,
             host.lastChangeOfUsers ?? .zero <= began
         {
@@ -216,8 +226,6 @@ package final class AvailabilityWorkload: Workload {
                 .available,
                 "\(activity.rawValue) took \(host.now - began), \(began - phase.lowerBound) after the last change")
         }
-        guard began >= adapted || phase.lowerBound == .zero else { return }
-        latencies.change { $0[activity, default: [:]][phase.lowerBound, default: []].append(host.now - began) }
     }
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {

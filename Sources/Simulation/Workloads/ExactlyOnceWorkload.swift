@@ -143,8 +143,7 @@ package final class ExactlyOnceWorkload: Workload {
 
     /// Checks that work that has just been asked to stop is not cancelled before its grace period.
     private func checkGrace(pauses: Int) {
-        guard Task.isCancelled, Holding.current?.isLost != true, host.pausesOfCaller == pauses, !host.isCallerDead
-        else { return }
+        guard Task.isCancelled, !Holding.isAnyLost, host.pausesOfCaller == pauses, !host.isCallerDead else { return }
         host.violate(.goesOn, "work is cancelled before it can write its last checkpoint")
     }
 

@@ -70,7 +70,7 @@ final class StopSignal: Sendable {
         await wait()
         let (clock, context) = (HoldfastClock(), FencingContext.current)
         let start = clock.now
-        while clock.now - start < grace, context.isAlive, Holding.current?.isLost != true {
+        while clock.now - start < grace, !Holding.isAnyLost {
             // The work is cancelled before its lease can have ended, as without a grace.
             let pause = min(Self.lossInterval, max(context.remaining, .milliseconds(1)))
             guard (try? await clock.sleep(for: pause)) != nil else { return }

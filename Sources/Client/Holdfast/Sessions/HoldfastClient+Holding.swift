@@ -134,6 +134,10 @@ package final class Holding: Sendable {
     /// Whether this resource or that of an enclosing scope is lost.
     package var isLost: Bool { wasLost.load(ordering: .acquiring) || outer?.isLost == true }
 
+    /// Whether the calling task may have lost anything that it holds. A session expires by its clock, which can be
+    /// before the task that watches it has run.
+    package static var isAnyLost: Bool { current?.isLost == true || !FencingContext.current.isAlive }
+
     /// A loss after the work was cancelled.
     fileprivate var lateLoss: HoldfastError? { error.withLock { $0 } }
 
