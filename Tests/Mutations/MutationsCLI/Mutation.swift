@@ -7,13 +7,13 @@ struct Mutation: Equatable {
     let bug: String
     /// The invariant that must be violated; nil if any will do.
     let invariant: String?
-    /// The flags of `simulate`; nil for a mutation that a system test uses.
+    /// The flags of `simulate`; nil if a `part` of the system tests detects it.
     let runs: [String]?
     /// One of the seeds below this number must detect it.
     let seeds: Int
     let edits: [Edit]
 
-    private static let fields: Set<Substring> = ["bug", "mask", "invariant", "runs", "seeds"]
+    private static let fields: Set<Substring> = ["bug", "mask", "invariant", "runs", "seeds", "part"]
 
     init(_ text: String, fileName: String) throws(MutationError) {
         let lines = text.split(separator: "\n")
@@ -32,8 +32,10 @@ struct Mutation: Equatable {
         runs = values["runs"]?.components(separatedBy: " ")
         seeds = values["seeds"].flatMap { Int($0) } ?? 0
         edits = try Edit.parse(lines.dropFirst(head.count), origin: fileName)
-        guard !bug.isEmpty, !edits.isEmpty, (runs != nil) == (seeds > 0) else {
-            throw MutationError("\(fileName): a mutation needs `bug`, an edit, and `runs` together with `seeds`")
+        guard !bug.isEmpty, !edits.isEmpty, (runs != nil) == (seeds > 0), (runs == nil) == (values["part"] != nil)
+        else {
+            throw MutationError(
+                "\(fileName): a mutation needs `bug`, an edit, and either `part` or `runs` with `seeds`")
         }
     }
 }

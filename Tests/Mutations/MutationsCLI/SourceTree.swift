@@ -13,6 +13,7 @@ struct SourceTree {
             let file = root.appending(path: path)
             return try Mutation(String(contentsOf: file, encoding: .utf8), fileName: file.lastPathComponent)
         }
+        guard !mutations.isEmpty else { throw MutationError("\(root.path) has no mutations in Tests/Mutations/Edits") }
     }
 
     /// The text of each file that a mutation or the switch changes, by its path.

@@ -7,6 +7,8 @@ import Testing
 @Suite struct EditTests {
     private static let source = "import Bytes\nfunc f() {\n    a()\n\n    b()\n    a()\n}"
 
+    private let root = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+
     private func edited(_ edits: String...) throws -> String {
         var file = EditedFile(Self.source, path: "A.swift")
         for text in edits {
@@ -16,7 +18,6 @@ import Testing
     }
 
     @Test func `each mutation of the repository has its place and its own number`() throws {
-        let root = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         let tree = try SourceTree(at: root)
         #expect(try tree.mutatedFiles().count > 20)
         expectEqual(Set(tree.mutations.map(\.id)).count, tree.mutations.count)
@@ -25,6 +26,15 @@ import Testing
             let numbers = added.joined().matches(of: /(?:hasMutation|isChosen)\((\d+)\)/).map { Int($0.1) }
             expectEqual(Set(numbers), [Int(mutation.id.dropFirst())], "\(mutation.id)")
         }
+    }
+
+    /// The invariants H are about the simulator itself.
+    @Test func `each invariant of the product has a mutation`() throws {
+        let file = root.appending(path: "Sources/Simulation/Simulation/Invariants/Invariant.swift")
+        let ids = try String(contentsOf: file, encoding: .utf8).matches(of: /case \w+ = "([^H]\d+)"/).map { "\($0.1)" }
+        let violated = try SourceTree(at: root).mutations.compactMap(\.invariant)
+        expectTrue(ids.count > 50)
+        expectEqual(ids.filter { !violated.contains($0) }, [])
     }
 
     @Test func `edits add and replace lines, and share a place in any order`() throws {
