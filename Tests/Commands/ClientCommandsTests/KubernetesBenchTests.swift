@@ -1,4 +1,5 @@
 import HoldfastTestServer
+import LinuxSystem
 import TestKit
 import Testing
 
@@ -31,6 +32,8 @@ extension ServedCommands {
                 let shell = TestShell(endpoint: server.endpoint)
                 let result = await shell.run(
                     "bench", "kubernetes", "--nodes", "60", "--api-servers", "1", "--time", "100ms", "-w", "json")
+                // `.ci/package` looks for these words too.
+                expectEqual(result.errors.hasPrefix("This build is not optimised"), BuildKind.current == .debug)
                 // On a busy machine it may not keep up, and leave out what is late.
                 let isComplete = result.output.contains(#""missed":0,"#)
                 expectTrue(!isComplete || result.output.contains(#""pods_and_events":{"operations":16,"failed":0,"#))

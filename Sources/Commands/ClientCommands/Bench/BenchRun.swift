@@ -1,5 +1,4 @@
 internal import Holdfast
-internal import LinuxSystem
 
 /// One benchmark with its preparation and cleanup.
 struct BenchRun: Sendable {
@@ -16,7 +15,7 @@ struct BenchRun: Sendable {
             let keys = BenchKeys(plan)
             // Connects all clients first, and fails if the cluster is unreachable.
             for client in clients { _ = try await client.get(keys.prefix) }
-            await noteDebugBuilds()
+            await context.noteDebugBuilds()
             try await plan.workload.prepare(clients[0], keys)
             let counts = try await measure(clients, keys)
             do {
@@ -27,15 +26,6 @@ struct BenchRun: Sendable {
             }
             try await plan.workload.cleanUp(clients[0], keys)
             return counts
-        }
-    }
-
-    /// The figures of a debug build say nothing about Holdfast.
-    private func noteDebugBuilds() async {
-        if let notice = BuildKind.current.notice { context.note(notice) }
-        for endpoint in context.options.endpoints
-        where (try? await context.metric("holdfast_debug_build", of: endpoint)) == 1 {
-            context.note("The member at \(endpoint) is not optimised, and is many times slower than a release build.")
         }
     }
 

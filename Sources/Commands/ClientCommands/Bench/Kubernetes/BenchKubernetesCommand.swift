@@ -41,6 +41,7 @@ struct BenchKubernetesCommand: CheckingCommand {
             defer { group.cancelAll() }
             // Fails if the cluster is unreachable.
             for server in servers { _ = try await server.client.get(Key(objects.prefix)) }
+            await context.noteDebugBuilds()
             do {
                 try await context.interruption.cancelling { try await register(with: servers[0], context) }
             } catch {
