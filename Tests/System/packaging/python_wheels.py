@@ -130,8 +130,8 @@ def test_program_of_the_fixtures(lab: Lab) -> None:
     install_pytest("venv")
     Path("test_job.py").write_text("def test_job(holdfast): pass\n")
 
-    def install(requirement):
-        run("env", "-i", "venv/bin/pip", "install", "--no-index", "--find-links", PACKAGES, requirement)
+    def install(*words):
+        run("env", "-i", "venv/bin/pip", "install", "--no-index", "--find-links", PACKAGES, *words)
 
     def started(*variables):
         """The program that the fixtures start, or their error."""
@@ -148,6 +148,9 @@ def test_program_of_the_fixtures(lab: Lab) -> None:
     expect("it comes before the PATH", started(f"PATH={own.parent}"), installed)
     expect("HOLDFAST_PROGRAM comes first", started(f"HOLDFAST_PROGRAM={own}"), own)
     expect("a wrong HOLDFAST_PROGRAM is an error", "the program `/wrong`" in str(started("HOLDFAST_PROGRAM=/wrong")))
+    install("--target=target", "holdfast-client[programs]")
+    target = Path("target").resolve()
+    expect("it finds the program of pip's --target", started(f"PYTHONPATH={target}"), target / "bin/holdfast")
 
 
 def terminal(lab):

@@ -130,9 +130,12 @@ def _serves(client: Client) -> bool:
 def _installed_program() -> str | None:
     """The `holdfast` of the extra `programs`. It is on the PATH only while its environment is activated."""
     with contextlib.suppress(importlib.metadata.PackageNotFoundError):
-        for file in importlib.metadata.files("holdfast-programs") or []:
-            if file.name == "holdfast":
-                return shutil.which(str(file.locate()))
+        wheel = importlib.metadata.distribution("holdfast-programs")
+        recorded = [str(file) for file in wheel.files or [] if file.name == "holdfast"]
+        # `pip install --target` moves the programs to its `bin`, and does not correct the record.
+        for path in ["bin/holdfast", *recorded]:
+            if program := shutil.which(str(wheel.locate_file(path))):
+                return program
     return None
 
 
