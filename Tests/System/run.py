@@ -42,6 +42,8 @@ def parse(words: list[str]) -> argparse.Namespace:
     options.arguments = words[end + 1:]
     if unknown := set(options.parts) - {part.name for part in PARTS}:
         parser.error(f"there is no part {', '.join(sorted(unknown))}; --list prints the parts")
+    if options.parts and options.group:
+        parser.error("name either parts or a group")
     if options.arguments and len(options.parts) != 1:
         parser.error("arguments after -- are for exactly one part")
     return options

@@ -25,6 +25,7 @@ MUTATED = ["mutated-build"]
 ETCD = ["etcd", "etcdctl", "etcd-3.5"]
 GO = ["go", "clientv3"]
 SHARED = ["env", *(f"{name}={value}" for name, value in os.environ.items() if name == "HOLDFAST_SHARED")]
+TUTORIAL = "Sources/Manual/tutorials/tutorial.md"
 PAGES = ["README.md", *sorted(str(page.relative_to(ROOT)) for page in ROOT.glob("Sources/Manual/*/**/*.md"))]
 
 PARTS = [
@@ -43,13 +44,16 @@ PARTS = [
          COMPUTES, after=MUTATED, minutes=120),
     Part("fuzz", script("faults/fuzz"), SIMULATIONS, COMPUTES, minutes=60),
     Part("corrupt", tests("faults/corrupt.py"), SIMULATIONS, after=MUTATED, needs=["etcdctl"]),
+    # Its readers have the debug build, and it takes too long for the gate.
+    Part("tutorial", ["env", f"SYSTEM_PROGRAMS={ROOT}/.build/debug", *script("operations/manual"), TUTORIAL],
+         SIMULATIONS, after=["debug-build"], needs=["etcdctl", "curl", "ip", "python"]),
     Part("swift-test-full", [*SHARED, "HOLDFAST_FULL_SIZE=1", "swift", "test", "--no-parallel"], SIMULATIONS,
          after=["debug-build"], needs=["unicode-data", "bzcat"], minutes=60),
 
     # It is the longest of the gate, so it starts first.
     Part("manual", script("operations/manual"), GATE, after=BUILD,
          needs=["etcdctl", "curl", "openssl", "ip", "zsh", "fish", "age"], full_size_needs=["python"],
-         short=[page for page in PAGES if not page.endswith(("/tutorial.md", "/chaos.md"))]),
+         short=[page for page in PAGES if not page.endswith((TUTORIAL, "/chaos.md"))]),
 
     Part("etcd-e2e", script("etcd/e2e"), BEFORE_RELEASE, after=BUILD, needs=[*ETCD, *GO, "curl", "ip"], minutes=40),
     Part("compat", tests("etcd/compat/suite.py"), GATE, after=BUILD, minutes=120,
@@ -112,7 +116,7 @@ PARTS = [
 
     Part("python-core", tests("python/simulated.py"), GATE,
          short=["elections", "slow_members", "balancer", "names", "all_faults", "inner_waits", "budgets", "suspension",
-                "warnings", "mutations_of_scenes"]),
+                "removed_request", "warnings", "mutations_of_scenes"]),
     Part("python-cursors", tests("python/cursors.py"), GATE,
          short=["each_event", "without_cursors", "transactions", "waits", "votes", "mutations"]),
     Part("python-services", tests("python/services.py"), GATE),

@@ -95,7 +95,7 @@ def test_new_directory_stops_released_programs(lab: Lab) -> None:
     expect("the data is still there", member.start().get("key"), "value")
 
 
-def test_from_681333c0_at_level_5(lab: Lab) -> None:
+def test_unfinished_upgrade_to_681333c0(lab: Lab) -> None:
     """The upgrade to that release was never finished. The first new member is a follower."""
     older = Server(programs.released("681333c0"))
     cluster = released_cluster(lab, "dcc07189")

@@ -5,7 +5,7 @@ UPGRADE = "System/operations/upgrade.py"
 # The file below Tests, and the text with which the test begins.
 IN_OTHER_TESTS = {
     "runs 0.2.0 or older": (UPGRADE, "def test_older_peer_gets_a_message("),
-    "runs 0.3.0 below feature level 6": (UPGRADE, "def test_from_681333c0_at_level_5("),
+    "runs 0.3.0 below feature level 6": (UPGRADE, "def test_unfinished_upgrade_to_681333c0("),
     "a Helm release": ("System/packaging/helm/run", '*"set insecure=true"*'),
     "you install the chart again": ("System/packaging/helm/lifecycle.py", "def lost_all_volumes("),
     "the alerts of 0.3.0": ("System/operations/monitoring.py", "def test_alerts_and_dashboard("),
