@@ -53,6 +53,20 @@ def check_reused_revision():
         raise Failure("a transaction has committed what it had read before a set-back")
 
 
+def test_second_read_of_a_key(_):
+    async def read_twice(transaction):
+        values.append((await transaction.get("key")).text)
+        run.model.write({b"key": b"new"})
+        run.model.compact()
+        values.append((await transaction.get("key")).text)
+
+    run, values = Run(0), []
+    run.model.write({b"key": b"old"})
+    run.runtime.start(new_client(run.runtime).transact(read_twice))
+    run.advance(60)
+    expect("it needs no request, so a compaction does not end the attempt", values, ["old", "old"])
+
+
 def test_transactions(_):
     check_reused_revision()
     expect("transactions are serializable", play(TransactionRun) > 10)

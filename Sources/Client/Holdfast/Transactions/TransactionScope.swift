@@ -60,6 +60,8 @@ public final class TransactionScope: Sendable {
         var cursor: ReaderCursor?
         /// The last change of each key that was read; 0 for a missing key.
         var keys: [Key: Revision] = [:]
+        /// The results of reads of single keys, which a second read at the same revision would only repeat.
+        var found: [Key: [KeyValue]] = [:]
         var ranges: [KeyRange] = []
         var writes: [Key: Write] = [:]
         var published = PublishRequest()
@@ -83,7 +85,12 @@ public final class TransactionScope: Sendable {
     public func range(_ range: KeyRange) async throws(HoldfastError) -> [KeyValue] {
         let stored = try await read(range)
         return state.withLock { state in
-            if case .key(let key) = range.form { state.keys[key] = Revision(0) } else { state.ranges.append(range) }
+            if case .key(let key) = range.form {
+                state.keys[key] = Revision(0)
+                state.found[key] = stored
+            } else {
+                state.ranges.append(range)
+            }
             for keyValue in stored { state.keys[keyValue.key] = keyValue.modified }
             let own = state.writes.filter { range.contains($0.key) }
             guard !own.isEmpty else { return stored }
@@ -96,6 +103,7 @@ public final class TransactionScope: Sendable {
     }
 
     private func read(_ range: KeyRange) async throws(HoldfastError) -> [KeyValue] {
+        if case .key(let key) = range.form, let found = state.withLock({ $0.found[key] }) { return found }
         let (known, cursor) = state.withLock { ($0.revision, ($0.cursor ?? client.reader)?.copy() ?? ReaderCursor()) }
         let found: Read<[KeyValue]>
         do throws(HoldfastError) {

@@ -41,6 +41,8 @@ class AsyncTransaction:
         self._revision, self._cursor = 0, after or Cursor()
         #: The last change of each key that was read; 0 for a missing key.
         self._keys: dict[bytes, int] = {}
+        #: The results of reads of single keys, which a second read at the same revision would only repeat.
+        self._found: dict[bytes, list[KeyValue]] = {}
         self._prefixes: set[bytes] = set()
         self._writes: dict[bytes, Put | Delete] = {}
         self._topic, self._messages = "", list[str]()
@@ -84,11 +86,12 @@ class AsyncTransaction:
 
     async def _read(self, key: bytes, is_prefix: bool) -> list[KeyValue]:
         self._check_open()
-        stored = await self._stored(key, is_prefix)
+        stored = self._found[key] if key in self._found and not is_prefix else await self._stored(key, is_prefix)
         if is_prefix:
             self._prefixes.add(key)
         else:
             self._keys[key] = 0
+            self._found[key] = stored
         self._keys.update((found.key, found.modified) for found in stored)
         visible = {found.key: found for found in stored}
         for own in [own for own in self._writes if own.startswith(key)] if is_prefix else {key} & self._writes.keys():

@@ -48,6 +48,18 @@ import TimeTestKit
         }
     }
 
+    @Test func `a second read of a key needs no request, so a compaction does not end the attempt`() async throws {
+        try await withTestServer { client in
+            try await client.put("key", "old")
+            let values = try await client.transaction(attempts: 1) { scope in
+                let first = try await scope.get("key")
+                try await client.compact(to: try await client.put("key", "new"))
+                return [first, try await scope.get("key")]
+            }
+            expectEqual(values, ["old", "old"])
+        }
+    }
+
     @Test func `every change of what was read is a conflict, and nothing else is`() async throws {
         try await withTestServer { try await Self.checkConflicts($0, keys: 300) }
     }
