@@ -1,6 +1,6 @@
 internal import EtcdAPI
 package import Holdfast
-internal import HoldfastAPI
+package import HoldfastAPI
 internal import Protobuf
 
 /// Writes keys of a prefix that is audited and has a quota, through every API that can write.
@@ -70,11 +70,7 @@ package final class AuditWorkload: Workload {
         let quotas: TenantQuotas = try await client.ask(.quotasList, PolicyListRequest())
         var request = ReadAuditRequest()
         (request.name, request.limit) = (Self.prefix.bytes, 1_000)
-        var records: [AuditEntry] = []
-        repeat {
-            let page: ReadAuditResponse = try await client.ask(.auditRead, request)
-            (records, request.before) = (records + page.entries, page.next)
-        } while request.before != 0
+        let records = try await client.auditRecords(request)
         guard try await client.list(.prefix(Self.prefix)).content == before.content else {
             return (.goesOn, "the audited keys still change")
         }
@@ -90,5 +86,19 @@ package final class AuditWorkload: Workload {
             quota.usedKeys == before.content.count, quota.usedBytes == bytes, quota.usedKeys <= quota.keys
         else { return (.quotaCount, "the quota does not count \(before.content.count) keys of \(bytes) bytes") }
         return nil
+    }
+}
+
+extension HoldfastClient {
+    /// The records of all pages.
+    package func auditRecords(_ first: ReadAuditRequest) async throws -> [AuditEntry] {
+        var request = first
+        var records: [AuditEntry] = []
+        repeat {
+            let page: ReadAuditResponse = try await ask(.auditRead, request)
+            records += page.entries
+            request.before = page.next
+        } while request.before != 0
+        return records
     }
 }

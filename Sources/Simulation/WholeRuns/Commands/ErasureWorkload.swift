@@ -84,7 +84,7 @@ final class ErasureWorkload: ModelWorkload {
 
         var request = ReadAuditRequest()
         (request.name, request.exact) = (Array((audited + "kept").utf8), true)
-        let records = try await client.ask(.auditRead, request).entries
+        let records = try await client.auditRecords(request)
         script.worker.expect(.erasure, in: script.window, "a key has the audit records \(records)") { _ in
             records.count == 2 && records[0].value == Array((name + "current").utf8)
         }

@@ -1,4 +1,5 @@
 internal import Determinism
+internal import EtcdAPI
 package import Holdfast
 internal import LinuxSystem
 package import Simulation
@@ -259,8 +260,7 @@ package final class WholeWorld: @unchecked Sendable {
                 let end = elapsed + Self.recoveryTimeMax
                 while true {
                     do {
-                        // Writes a lease, because that creates no revision.
-                        return try await client.revoke(client.grantLease(timeToLive: .seconds(10)).id)
+                        return try await writeLease(with: client)
                     } catch {
                         if elapsed > end { violate(.v5, "\(member.machine.name) does not recover: \(error)") }
                         try await client.clock.sleep(for: .milliseconds(200))
@@ -269,6 +269,16 @@ package final class WholeWorld: @unchecked Sendable {
             }
         }
         return try await withClient(body)
+    }
+
+    /// A write that creates no revision. With fewer client IDs than clients, those evict each other's IDs without
+    /// end, and nothing promises that a write with a request ID gets through.
+    private func writeLease(with client: HoldfastClient) async throws {
+        guard options.has(.fewClientIDs) else {
+            return try await client.revoke(client.grantLease(timeToLive: .seconds(10)).id)
+        }
+        let lease = try await client.changeWithoutID(.leaseGrant, LeaseGrantRequest(ttl: 10, id: 0))
+        _ = try await client.changeWithoutID(.leaseRevoke, LeaseRevokeRequest(id: lease.id))
     }
 
     package func configuration() throws -> HoldfastClient.Configuration {
