@@ -1,4 +1,5 @@
 internal import Holdfast
+internal import LinuxSystem
 
 /// One benchmark with its preparation and cleanup.
 struct BenchRun: Sendable {
