@@ -69,6 +69,20 @@ import Testing
         expectEqual((try response(to: take(2)) as TakeItemResponse).value, Array("2".utf8))
     }
 
+    @Test func `a repeated take whose item was overwritten and compacted leaves the new item to the next take`() throws
+    {
+        try put(1)
+        let first: TakeItemResponse = try response(to: take(1, id: "take"))
+        try member.apply(.put(PutOperation(key: queue + "/".utf8 + first.id, value: Array("new".utf8))))
+        try member.apply(.compact(Compaction(revision: member.host.node.state.revision)))
+        expectEqual((try response(to: take(1, id: "take")) as TakeItemResponse).token, 0)
+
+        let next: TakeItemResponse = try response(to: take(2))
+        expectTrue(next.value == Array("new".utf8) && next.attempt == 1)
+        expectTrue(try finish(.complete, next, 2))
+        expectEqual(member.host.node.state.view.keyCount, 0)
+    }
+
     @Test func `takes that come together each get an item`() throws {
         for number: UInt64 in 1...40 { try put(number) }
         let items: [TakeItemResponse] = try (1...40).map { try take($0) }.map { try response(to: $0) }

@@ -126,34 +126,37 @@ final class QueuesService: Service {
         try member.write(.transaction(transaction), requested: request, call) {
             [unowned self, scope = queue.scope, otherKey = free.otherKey] outcome throws(RequestError) in
             _ = try outcome.success()
-            var response = taken(by: request, in: scope, at: outcome.revision)
-            response.otherKey = otherKey ?? []
-            call.respond(response.encoded(), again: outcome.replay)
+            try respond(to: request, call, after: outcome, in: scope, otherKey: otherKey ?? [])
         }
         takes[queue.name, default: []].insert(call.requestID)
     }
 
-    private func taken(by request: TakeItemRequest, in scope: StoredQueue.Scope, at revision: Revision)
-        -> TakeItemResponse
-    {
+    /// Responds with the item that the take has marked, as it was then.
+    private func respond(
+        to request: TakeItemRequest, _ call: Call, after outcome: Outcome, in scope: StoredQueue.Scope,
+        otherKey: [UInt8]
+    ) throws(RequestError) {
         var (queue, response) = (stored(request.queue), TakeItemResponse())
+        let revision = outcome.revision
         queue.scope = scope
         response.header = member.header(revision)
         response.more = (try? queue.freeItems(atMost: 1))?.ids.isEmpty != true
+        response.otherKey = otherKey
         guard let id = queue.id(markedWith: request.mark, by: LeaseID(request.lease), member.node.state.leases),
             queue.header(.taken, id)?.modified == revision
-        else { return response }
-        // Read at the revision of the take, because a producer may have overwritten the key since.
-        func version(_ folder: StoredQueue.Folder) -> MVCC.KeyValue? {
-            let key = queue.key(folder, id)
-            return (try? queue.view.range(RangeQuery(KeyRange(key: key), revision: revision)))?.keyValues.first
-                ?? queue.view.get(key)
+        else { return call.respond(response.encoded(), again: outcome.replay) }
+        guard let item = queue.version(.items, id, at: revision) else {
+            // The key's present value is a new item, which this attempt could not remove. So another take gets it.
+            response.more = true
+            let attempt = StoredQueue.Attempt(id: id, mark: request.mark, token: revision)
+            return try step(queue.releasing(attempt), call) { [response] _ in
+                call.respond(response.encoded(), again: outcome.replay)
+            }
         }
-        guard let item = version(.items) else { return response }
         (response.id, response.value, response.token) = (id, item.value, revision.number)
-        response.attempt = UInt64(clamping: version(.attempts)?.version ?? 1)
+        response.attempt = UInt64(clamping: queue.version(.attempts, id, at: revision)?.version ?? 1)
         response.fence = ConditionsText.text("item", item.key, token: revision.number)
-        return response
+        call.respond(response.encoded(), again: outcome.replay)
     }
 
     /// Removes the takes that have ended. They end in many ways, so this checks which ones are still pending.

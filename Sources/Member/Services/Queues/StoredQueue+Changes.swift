@@ -43,6 +43,13 @@ extension StoredQueue {
         return whole ?? Transaction()
     }
 
+    /// The key as it was at a revision. Nil if it has changed since, and that version is compacted.
+    func version(_ folder: Folder, _ id: [UInt8], at revision: Revision) -> MVCC.KeyValue? {
+        let key = key(folder, id)
+        if let current = view.get(key), current.modified <= revision { return current }
+        return (try? view.range(RangeQuery(KeyRange(key: key), revision: revision)))?.keyValues.first
+    }
+
     /// Whether an earlier item with the same ID has left records, which this one must not inherit or overwrite.
     func hasRecordsOfEarlierItem(_ id: [UInt8]) -> Bool {
         guard header(.failed, id) == nil else { return true }
