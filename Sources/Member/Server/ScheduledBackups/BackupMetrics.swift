@@ -20,7 +20,7 @@ extension ScheduledBackups {
         var problems: [String] = []
         if schedule.isOverdue(at: Self.unixSeconds) {
             let reason =
-                metrics.isUnproved
+                isUnfit
                 ? "This member makes none while it is behind or has no quorum."
                 : metrics.failure.map { "The last attempt failed: \($0)" } ?? "Check --backup-directory and the log."
             problems.append("the last verified backup is too old. \(reason)")

@@ -162,6 +162,9 @@ final class ScheduledBackups {
             && member.host.condition.unmet.isDisjoint(with: .read.subtracting(.voter))
     }
 
+    /// Whether the member makes no backups because it is behind, or has no quorum.
+    var isUnfit: Bool { metrics.isUnproved || isProving || (phase == .idle && !maySave) }
+
     /// Makes a linearizable read first: a member that is behind or cut off would put a new date on an old state.
     private func saveIfDue() {
         guard !isProving, maySave, schedule.isDue(at: Self.unixSeconds) else { return }
