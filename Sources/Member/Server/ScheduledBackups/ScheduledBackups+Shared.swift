@@ -1,4 +1,5 @@
 internal import BackupArchive
+internal import Reactor
 internal import Synchronization
 
 extension ScheduledBackups {
@@ -11,5 +12,17 @@ extension ScheduledBackups {
         init(_ folder: ArchiveFolder, closesFiles: Bool) {
             appender = Mutex(LogAppender(folder, closesFiles: closesFiles))
         }
+    }
+
+    /// Runs a job on a thread, and counts it until it ends, so that `stop` can wait for it.
+    func submit<Output: Sendable>(
+        to thread: WorkerThread, _ work: @escaping @Sendable () -> Output, then completion: @escaping (Output) -> Void
+    ) {
+        shared.runningJobs.add(1, ordering: .relaxed)
+        thread.submit(
+            { [shared] in
+                defer { shared.runningJobs.subtract(1, ordering: .releasing) }
+                return work()
+            }, then: completion)
     }
 }

@@ -36,7 +36,7 @@ final class ScheduledBackups {
     private unowned let member: MemberServer
     private let settings: BackupSettings
     private var folder: ArchiveFolder
-    private let shared: Shared
+    let shared: Shared
     private let backupThread: WorkerThread
     private let logThread: WorkerThread
     /// Nil without `--backup-command`.
@@ -486,16 +486,5 @@ final class ScheduledBackups {
 
     private func space(for state: CoordinationState) -> SpaceGuard {
         SpaceGuard(dataDirectory: member.process.folder, storeBytes: member.host.quota.bytes(of: state.view))
-    }
-
-    private func submit<Output: Sendable>(
-        to thread: WorkerThread, _ work: @escaping @Sendable () -> Output, then completion: @escaping (Output) -> Void
-    ) {
-        shared.runningJobs.add(1, ordering: .relaxed)
-        thread.submit(
-            { [shared] in
-                defer { shared.runningJobs.subtract(1, ordering: .releasing) }
-                return work()
-            }, then: completion)
     }
 }
