@@ -163,7 +163,11 @@ final class ScheduledBackups {
     }
 
     /// Whether the member makes no backups because it is behind, or has no quorum.
-    var isUnfit: Bool { metrics.isUnproved || isProving || (phase == .idle && !maySave) }
+    var isUnfit: Bool {
+        // A healthy member waits briefly before each attempt too, so a failed attempt is the better reason.
+        let isWaiting = isProving || (phase == .idle && !maySave)
+        return metrics.isUnproved || (isWaiting && metrics.failure == nil)
+    }
 
     /// Makes a linearizable read first: a member that is behind or cut off would put a new date on an old state.
     private func saveIfDue() {
@@ -393,7 +397,6 @@ final class ScheduledBackups {
     /// - Parameters:
     ///   - hadGap: whether the log had a gap when the state was taken.
     ///   - gaps: the number of gaps until then.
-    @_optimize(none)
     private func write(_ state: CoordinationState, takenAt now: Int64, copy: SecondCopy, hadGap: Bool, gaps: UInt64) {
         let began = Clocks.monotonic()
         // Rounded up, so that a restore to a moment never begins with a backup that has later writes.
