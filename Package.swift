@@ -492,6 +492,7 @@ let commandsTests = inFolder(
                 "Holdfast",
                 "HoldfastAPI", "HoldfastTestServer", "HTTP2", "JSONAPI", "LocalCluster", "ManualTestKit", "MVCC",
                 "Protobuf", "Server", "ServerCommands", "ServerConfiguration", "Services", "Simulation",
+                "TimeTestKit",
             ]),
         tests("LocalClusterTests", ["LocalCluster", "EtcdAPI", "GRPC", "LinuxSystem", "Protobuf", "TimeTestKit"]),
     ])

@@ -34,6 +34,9 @@ import Testing
     @Test("no test asserts an upper bound on wall-clock time")
     func elapsedTime() { expectEqual(ElapsedTimeCheck.violations(in: repository), []) }
 
+    @Test("no test of a server waits behind tests that compute")
+    func ownThreads() { expectEqual(OwnThreadCheck.violations(in: repository), []) }
+
     @Test("no file is longer than 500 lines")
     func sizes() { expectEqual(SizeCheck.violations(in: repository), []) }
 

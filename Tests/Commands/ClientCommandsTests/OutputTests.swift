@@ -1,10 +1,11 @@
 import HoldfastTestServer
 import TestKit
 import Testing
+import TimeTestKit
 
 @testable import ClientCommands
 
-@Suite struct OutputTests {
+@Suite(.ownThread) struct OutputTests {
     @Test func `a text takes one line, and bytes stay as they are`() {
         var lines = Lines("a\nb\r\u{1B}[1A\u{85}\u{2028}\u{202E}", "\tä \\")
         lines.add(Array("c\nd".utf8))

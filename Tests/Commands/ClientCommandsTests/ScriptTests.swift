@@ -2,11 +2,12 @@ import EtcdAPI
 import HoldfastTestServer
 import TestKit
 import Testing
+import TimeTestKit
 
 @testable import ClientCommands
 
 /// Transaction scripts.
-@Suite struct ScriptTests {
+@Suite(.ownThread) struct ScriptTests {
     @Test func `a script has three parts`() throws {
         let text = """
             # who changed it last?

@@ -4,11 +4,12 @@ import HoldfastTestServer
 import ManualTestKit
 import TestKit
 import Testing
+import TimeTestKit
 
 /// The tables of `metrics.md` are generated from the calls that write `/metrics`.
 ///
 /// The calls are read from the sources, because no single member has all metrics: some need a mirror, backups, TLS or peers.
-@Suite struct MetricsPageTests {
+@Suite(.ownThread) struct MetricsPageTests {
     private struct Metric {
         var name: String
         var kind: String

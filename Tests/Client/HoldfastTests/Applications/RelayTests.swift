@@ -4,7 +4,7 @@ import TestKit
 import Testing
 import TimeTestKit
 
-@Suite struct RelayTests {
+@Suite(.ownThread) struct RelayTests {
     private struct Refusal: Error {}
 
     private func withClusters(_ body: (HoldfastClient, HoldfastClient) async throws -> Void) async throws {
