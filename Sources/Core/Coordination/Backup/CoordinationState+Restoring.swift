@@ -3,9 +3,6 @@ internal import MVCC
 
 /// Computes the first state of a cluster that is restored from a backup. It depends only on the backup and on the options.
 extension CoordinationState {
-    /// By how much revisions and the generations of leases are raised where the time of day cannot be used: more than a cluster can have advanced after its backup.
-    public static let restoreRaiseMin: Int64 = 1 << 40
-
     /// Why a state cannot be restored as another cluster.
     public enum RestoreError: Error, Hashable, Sendable {
         /// Revisions or generations of leases would exceed the numbers that a member accepts.
@@ -90,7 +87,8 @@ extension CoordinationState {
         restored.begin(new, at: time)
         // The first leader raises a counter that follows the time of day, unless the revisions stay.
         func raised(_ counter: UInt64) -> UInt64 {
-            counter + UInt64(first == nil ? Self.restoreRaiseMin : Self.firstRaise(of: Revision(Int64(counter))))
+            counter
+                + UInt64(first == nil ? RevisionJumps.restoreRaiseMin : Self.firstRaise(of: Revision(Int64(counter))))
         }
         restored.leases.raiseGrants(to: raised(leases.grants))
         if !operations.isPristine { restored.operations.issued = raised(operations.issued) }

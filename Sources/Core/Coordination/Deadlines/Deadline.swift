@@ -89,10 +89,10 @@ public enum DeadlineCommand: Hashable, Sendable {
     /// From an operator who knows that the former holders have stopped.
     case finishRecovery
 
-    func decide(in registry: RegistryView) -> RegistryDecision {
+    func decide(in registry: RegistryView) -> RegistryDecision<Void> {
         switch self {
-        case .due(let deadline): .done(deadline.changes(in: registry), .hold(.released))
-        case .finishRecovery: .done(registry.endOfRecovery, .hold(.released))
+        case .due(let deadline): .done(deadline.changes(in: registry), ())
+        case .finishRecovery: .done(registry.endOfRecovery, ())
         }
     }
 

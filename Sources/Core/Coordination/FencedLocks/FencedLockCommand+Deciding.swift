@@ -2,7 +2,7 @@ internal import Bytes
 internal import MVCC
 
 extension FencedLockCommand {
-    func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
+    func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision<FencedLockResult> {
         switch self {
         case .acquire(let request): return LockTake(request).decide(in: registry)
         case .take(let take): return take.decide(in: registry)
@@ -26,17 +26,17 @@ extension FencedLockCommand {
             delays.add(
                 of: holder, milliseconds: milliseconds, after: registry.time, timeOfDay: registry.timeOfDay,
                 isPerHolder: true)
-            return .done([queue.storing(delays)] + registry.deletionsOfEndedDelays(besides: queue), .hold(.released))
+            return .done([queue.storing(delays)] + registry.deletionsOfEndedDelays(besides: queue), .released)
         }
     }
 
     /// Ends the delays of some tokens.
     private static func clear(_ queue: FencedLockQueue, _ registry: RegistryView, isCleared: (Int64) -> Bool)
-        -> RegistryDecision
+        -> RegistryDecision<FencedLockResult>
     {
         var delays = queue.delays(in: registry.store)
         delays.remove(ofTokens: isCleared)
-        return .done(registry[queue.delayKey] == nil ? [] : [queue.storing(delays)], .hold(.released))
+        return .done(registry[queue.delayKey] == nil ? [] : [queue.storing(delays)], .released)
     }
 }
 
@@ -52,7 +52,7 @@ extension LockTake {
         (mayWait, delayMilliseconds, label) = (request.mayWait, request.delayMilliseconds, request.label)
     }
 
-    fileprivate func decide(in registry: RegistryView) -> RegistryDecision {
+    fileprivate func decide(in registry: RegistryView) -> RegistryDecision<FencedLockResult> {
         guard registry.leases[lease].map({ !$0.isBroken }) ?? (timeToLive != nil) else {
             return .rejected(
                 RegistryError(.expired, "lease \(String(lease.rawValue, radix: 16)) has ended or never was"))
@@ -147,24 +147,24 @@ extension LockTake {
         return registry.locks.standing(of: entry, in: queue, delays)
     }
 
-    private func output(_ token: Int64, _ standings: [LockStanding]) -> RegistryOutput {
+    private func output(_ token: Int64, _ standings: [LockStanding]) -> FencedLockResult {
         let behind = standings.map { if case .waits(let count) = $0 { count } else { 0 } }.max() ?? 0
-        return .hold(.placed(token: token, isHeld: standings.allSatisfy { $0 == .holds }, behind: behind))
+        return .placed(token: token, isHeld: standings.allSatisfy { $0 == .holds }, behind: behind)
     }
 }
 
 extension LockLeave {
-    fileprivate func decide(in registry: RegistryView, mustHold: Bool) -> RegistryDecision {
+    fileprivate func decide(in registry: RegistryView, mustHold: Bool) -> RegistryDecision<FencedLockResult> {
         let entries = names.flatMap { keys(in: $0, registry) }
         guard let lease = entries.first?.lease else {
             return .rejected(RegistryError(.staleToken, "no place of this lock has token \(token) any more"))
         }
         func holds() -> Bool { names.allSatisfy { registry.locks.standing(of: token, in: $0) == .holds } }
         guard !mustHold || holds() else { return .rejected(.notHolding(token)) }
-        guard !sparesHolder || !holds() else { return .done([], .hold(.released)) }
+        guard !sparesHolder || !holds() else { return .done([], .released) }
         var changes = entries.map { MVCC.Operation.deleteRange(DeleteRangeOperation(KeyRange(key: $0.key))) }
         if beginsDelay { changes += registry.delays(after: entries.map(\.key)).map(MVCC.Operation.put) }
-        return .done(changes, .hold(endsLease ? .releasedWithLease(lease) : .released))
+        return .done(changes, endsLease ? .releasedWithLease(lease) : .released)
     }
 
     /// The entry, and the key of a candidate.

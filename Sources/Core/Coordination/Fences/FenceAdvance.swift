@@ -35,13 +35,13 @@ public struct FenceAdvance: Hashable, Sendable {
             .staleToken, "token \(token) is older than \(highest), which was seen of this resource", current: highest)
     }
 
-    func decide(in registry: RegistryView) -> RegistryDecision {
+    func decide(in registry: RegistryView) -> RegistryDecision<Int64> {
         let key = Self.key(of: resource)
         let highest = registry[key].map { Self.token(in: $0.value) } ?? 0
         if let rejection = rejection(highest: highest) { return .rejected(rejection) }
-        guard token > highest else { return .done([], .fence(highest)) }
+        guard token > highest else { return .done([], highest) }
         var value: [UInt8] = []
         value.appendBigEndian(token)
-        return .done([.put(PutOperation(key: key, value: value))], .fence(token))
+        return .done([.put(PutOperation(key: key, value: value))], token)
     }
 }

@@ -5,22 +5,21 @@ internal import MVCC
 /// A history cannot know the others that began with the same backup. So it starts at the number of microseconds since 1970: no cluster
 /// makes a million revisions a second, and the numbers stay below 2⁵³ until the year 2255.
 extension CoordinationState {
-    /// Revisions from this number on were derived from the time of day, which has exceeded it since 2005.
-    static let timedRevisionsMin: Int64 = 1 << 50
     /// A time of day above this is treated as a wrong clock.
     private static let timedRevisionsMax: Int64 = 7 << 50
 
     /// By how much a revision is raised before the time of day is known. A revision that was already derived from the
     /// time of day must not get ahead of the clock.
     static func firstRaise(of revision: Revision) -> Int64 {
-        revision.number < timedRevisionsMin - restoreRaiseMin ? restoreRaiseMin : 1
+        revision.number < RevisionJumps.timedRevisionsMin - RevisionJumps.restoreRaiseMin
+            ? RevisionJumps.restoreRaiseMin : 1
     }
 
     mutating func apply(_ timeOfDay: TimeOfDay, at place: Place, about payload: ArraySlice<UInt8>) -> ApplyProgress {
         history.epoch = timeOfDay.epoch
         deadlines.noteTimeOfDay()
         // Only a new cluster gets a data ID. A restored one is recognised by its raised number of grants.
-        if history.id == 0, leases.grants < Self.restoreRaiseMin, migration == nil, allows(.dataID) {
+        if history.id == 0, leases.grants < RevisionJumps.restoreRaiseMin, migration == nil, allows(.dataID) {
             history.dataID = timeOfDay.random
         }
         if history.id == 0 { history.id = timeOfDay.random }
@@ -37,7 +36,7 @@ extension CoordinationState {
         // A client may have its ID from a timeline that was lost. Two clients with one ID would get each other's results.
         guard (1..<Self.grantsMax).contains(operations.issued), !history.awaitsRevision else { return }
         // After a restore the IDs are times, and must not overtake the clock.
-        let isTime = operations.issued >= Self.timedRevisionsMin && operations.issued < now / 1_000
+        let isTime = operations.issued >= RevisionJumps.timedRevisionsMin && operations.issued < now / 1_000
         operations.issued = isTime ? now / 1_000 : operations.issued + (random & 0x3FFF_FFFF)
     }
 
@@ -46,14 +45,14 @@ extension CoordinationState {
         history.awaitsRevision = false
         var first = Int64((history.unixNanoseconds(at: time(at: place)) ?? 0) / 1_000)
         if first <= revision.number || first > Self.timedRevisionsMax {
-            first = min(revision.number + Self.restoreRaiseMin, VersionedStore.revisionMax)
+            first = min(revision.number + RevisionJumps.restoreRaiseMin, VersionedStore.revisionMax)
         }
         guard first > revision.number else { return }
         let floor = TopicEnd.floor(from: Revision(first), after: view, mayBeFromEtcd: allows(.offsetsAfterEtcd))
         replaceStore(with: VersionedStore(goingOnFrom: view, at: Revision(first), deleting: [], putting: [floor]).view)
         if history.foundingRevision != nil { history.foundingRevision = revision }
         func raised(_ counter: UInt64) -> UInt64 {
-            counter < first ? UInt64(first) : min(counter, Self.grantsMax) + UInt64(Self.restoreRaiseMin)
+            counter < first ? UInt64(first) : min(counter, Self.grantsMax) + UInt64(RevisionJumps.restoreRaiseMin)
         }
         leases.raiseGrants(to: raised(leases.grants))
         operations.issued = raised(operations.issued)

@@ -123,7 +123,9 @@ extension CoordinationState {
         }
         guard cursor.history != 0 else {
             guard succeeds(cursor, clusterID: clusterID), cursor.revision <= revision else { return .diverged }
-            let isRaised = cursor.revision.number < Self.timedRevisionsMin && revision.number >= Self.timedRevisionsMin
+            let isRaised =
+                cursor.revision.number < RevisionJumps.timedRevisionsMin
+                && revision.number >= RevisionJumps.timedRevisionsMin
             guard !isRaised else { return .restored }
             // A member of 0.3.0 sends no cursors either.
             return cursor.timeline == clusterID || cursor.revision <= revisionOfEtcd ? .continues : .diverged

@@ -20,7 +20,7 @@ public struct KeyCommand: Hashable, Sendable {
 
     public init(_ key: [UInt8], _ action: Action) { (self.key, self.action) = (key, action) }
 
-    func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
+    func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision<KeyResult> {
         guard !hasTransaction else { return .rejected(RegistryError(.limit, "this write takes no transaction")) }
         switch action {
         case .add(let amount, let limits): return add(amount, within: limits, to: registry[key])
@@ -29,22 +29,24 @@ public struct KeyCommand: Hashable, Sendable {
                 return .rejected(RegistryError(.busy, "the ID that the member chose for the lease is in use"))
             }
             guard registry[StandIn.records + key] == nil else { return .rejected(StandIn.takesNoLease) }
-            return .done([.put(PutOperation(key: key, value: value, lease: lease))], .key(.put(lease, timeToLive)))
+            return .done([.put(PutOperation(key: key, value: value, lease: lease))], .put(lease, timeToLive))
         }
     }
 
-    private func add(_ amount: Int64, within limits: ClosedRange<Int64>, to stored: KeyValue?) -> RegistryDecision {
+    private func add(_ amount: Int64, within limits: ClosedRange<Int64>, to stored: KeyValue?) -> RegistryDecision<
+        KeyResult
+    > {
         let digits = stored?.value ?? [UInt8(ascii: "0")]
         guard digits.count <= Self.numberBytesMax, let number = Int64(String(decoding: digits, as: UTF8.self)) else {
             return .rejected(RegistryError(.exists, "the value of the key is not a decimal number of 64 bits"))
         }
         let (sum, overflow) = number.addingReportingOverflow(amount)
         guard !overflow, Self.allows(sum, after: amount, within: limits) else {
-            return .done([], .key(.sum(number, isAdded: false)))
+            return .done([], .sum(number, isAdded: false))
         }
         var put = PutOperation(key: key, value: Array(String(sum).utf8))
         put.lease = stored?.lease ?? .none
-        return .done([.put(put)], .key(.sum(sum, isAdded: true)))
+        return .done([.put(put)], .sum(sum, isAdded: true))
     }
 
     private static func allows(_ sum: Int64, after amount: Int64, within limits: ClosedRange<Int64>) -> Bool {

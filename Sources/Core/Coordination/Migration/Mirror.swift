@@ -119,7 +119,7 @@ extension CoordinationState {
         }
         let (complete, view) = (copy.complete, copy.view)
         guard complete > .zero, view.revision <= complete.next,
-            complete.number <= VersionedStore.revisionMax - Self.restoreRaiseMin
+            complete.number <= VersionedStore.revisionMax - RevisionJumps.restoreRaiseMin
         else { throw RegistryError(.stalePlan, "the mirror has no complete copy yet") }
         // A revision that was too large for one step may have arrived in part.
         let whole =

@@ -5,11 +5,12 @@ extension CoordinationState {
     mutating func takeOverAtLevel4(_ whole: StoreView, _ complete: Revision) {
         let leased = whole.leasedKeys()
         let ended = leased.leases.flatMap { leased.keys(of: $0) }.sorted(by: KeyRange.precedes)
-        let raised = Revision(complete.number + Self.restoreRaiseMin)
+        let raised = Revision(complete.number + RevisionJumps.restoreRaiseMin)
         replaceStore(with: VersionedStore(goingOnFrom: whole, at: raised, deleting: ended).view)
         // The source's counters are not mirrored. They rise more slowly than by 2⁴⁰, and each restore has raised them with the revision.
         let floor =
-            UInt64(raised.number + Self.restoreRaiseMin) / UInt64(Self.restoreRaiseMin) * UInt64(Self.restoreRaiseMin)
+            UInt64(raised.number + RevisionJumps.restoreRaiseMin) / UInt64(RevisionJumps.restoreRaiseMin)
+            * UInt64(RevisionJumps.restoreRaiseMin)
         leases = LeaseTable(grants: max(leases.grants, floor))
         operations.issued = max(operations.issued, floor)
         buildIndexes()

@@ -139,7 +139,7 @@ extension RegistryCommand {
     }
 
     /// A registry's decision, including its record in the registry journal.
-    fileprivate func decision(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
+    fileprivate func decision(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision<RegistryOutput> {
         var decision = decide(in: registry, hasTransaction: hasTransaction)
         if hasTransaction, case .done = decision, case .topic(.commit(let commit)) = self,
             let error = commit.repetitionError(in: registry)
@@ -162,15 +162,15 @@ extension RegistryCommand {
         }
     }
 
-    private func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision {
+    private func decide(in registry: RegistryView, hasTransaction: Bool) -> RegistryDecision<RegistryOutput> {
         switch self {
-        case .key(let command): command.decide(in: registry, hasTransaction: hasTransaction)
-        case .fence(let advance): advance.decide(in: registry)
-        case .hold(let command): command.decide(in: registry, hasTransaction: hasTransaction)
-        case .deadline(let command): command.decide(in: registry)
-        case .topic(let command): command.decide(in: registry)
-        case .unique(let command): command.decide(in: registry)
-        case .partitions(let command): command.decide(in: registry)
+        case .key(let command): command.decide(in: registry, hasTransaction: hasTransaction).map(RegistryOutput.key)
+        case .fence(let advance): advance.decide(in: registry).map(RegistryOutput.fence)
+        case .hold(let command): command.decide(in: registry, hasTransaction: hasTransaction).map(RegistryOutput.hold)
+        case .deadline(let command): command.decide(in: registry).map { .hold(.released) }
+        case .topic(let command): command.decide(in: registry).map(RegistryOutput.topic)
+        case .unique(let command): command.decide(in: registry).map(RegistryOutput.unique)
+        case .partitions(let command): command.decide(in: registry).map(RegistryOutput.partitions)
         }
     }
 }

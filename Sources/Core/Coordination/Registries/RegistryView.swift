@@ -42,10 +42,3 @@ final class RegistryView: Sendable {
     /// The value of a registry's key.
     subscript(key: [UInt8]) -> KeyValue? { store.get(key) }
 }
-
-/// The decision of a registry.
-enum RegistryDecision {
-    case rejected(RegistryError)
-    /// These changes and this result. All changes are made at one revision, and no two of them affect the same key.
-    case done([MVCC.Operation], RegistryOutput)
-}

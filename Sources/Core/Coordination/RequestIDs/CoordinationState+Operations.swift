@@ -146,7 +146,7 @@ extension CoordinationState {
     /// The revision began as the microseconds since 1970 and rises much more slowly, so the difference is the history's
     /// age.
     private func isHistoryNew(at time: UInt64) -> Bool {
-        guard revision.number >= Self.timedRevisionsMin, history.foundingRevision == nil,
+        guard revision.number >= RevisionJumps.timedRevisionsMin, history.foundingRevision == nil,
             allows(.outcomesAfterTakeover),
             let now = history.unixNanoseconds(at: time)
         else { return false }

@@ -8,7 +8,7 @@ enum TopicClock {
 
     static func milliseconds(at time: UInt64, in store: StoreView) -> UInt64 {
         // A takeover raises the revision, so other stores need no lookup.
-        let behind = store.revision.number < CoordinationState.restoreRaiseMin ? 0 : nanosecondsBehind(in: store)
+        let behind = store.revision.number < RevisionJumps.restoreRaiseMin ? 0 : nanosecondsBehind(in: store)
         return (time - min(time, behind)) / 1_000_000
     }
 

@@ -1,7 +1,7 @@
 internal import MVCC
 
 extension TopicCommand {
-    func decide(in registry: RegistryView) -> RegistryDecision {
+    func decide(in registry: RegistryView) -> RegistryDecision<TopicResult> {
         switch self {
         case .configure(let topic, let retention):
             Self.configure(topic, retention, in: registry) { .configured(isNew: $0) }
@@ -23,14 +23,16 @@ extension TopicCommand {
         }
     }
 
-    private static func update(_ topic: Topic, _ update: TopicUpdate, in registry: RegistryView) -> RegistryDecision {
+    private static func update(_ topic: Topic, _ update: TopicUpdate, in registry: RegistryView) -> RegistryDecision<
+        TopicResult
+    > {
         let retention = update.retention(after: TopicRecord(of: topic, in: registry.store))
         return configure(topic, retention, in: registry) { .updated(isNew: $0 && topic != .audit, retention) }
     }
 
     private static func configure(
         _ topic: Topic, _ retention: TopicRetention, in registry: RegistryView, result: (_ isNew: Bool) -> TopicResult
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<TopicResult> {
         guard !topic.isReserved || topic == .audit else { return .rejected(topic.reservation) }
         let isNew = registry[topic.recordKey] == nil
         var record = TopicRecord(retention, first: 1)
@@ -42,37 +44,39 @@ extension TopicCommand {
         }
         var changes: [MVCC.Operation] = [.put(PutOperation(key: topic.recordKey, value: record.value))]
         if registry.allows(.promptRetention), topic != .audit { registry.trimNow(topic, retention, &changes) }
-        return .done(changes, .topic(result(isNew)))
+        return .done(changes, result(isNew))
     }
 
     private static func publish(
         _ payloads: [[UInt8]], to topic: Topic, in registry: RegistryView
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<TopicResult> {
         guard !topic.isReserved else { return .rejected(topic.reservation) }
         guard let tail = TopicTail(of: topic, in: registry.store) else { return .rejected(topic.absence) }
         var changes: [MVCC.Operation] = []
         let first = registry.append(payloads, to: topic, tail, &changes)
-        return .done(changes, .topic(.published(first: first)))
+        return .done(changes, .published(first: first))
     }
 
     /// A message that the retention has deleted may still be in the history, so that is no error.
-    private static func erase(_ offset: Int64, of topic: Topic, in registry: RegistryView) -> RegistryDecision {
+    private static func erase(_ offset: Int64, of topic: Topic, in registry: RegistryView) -> RegistryDecision<
+        TopicResult
+    > {
         guard !topic.isReserved else { return .rejected(topic.reservation) }
         guard let status = TopicStatus(of: topic, in: registry.store) else { return .rejected(topic.absence) }
         guard let stored = registry[topic.key(of: offset)] else {
             let wasDeleted = offset >= status.initial && offset < status.first
-            return wasDeleted ? .done([], .topic(.erased)) : .rejected(topic.future(offset, next: status.next))
+            return wasDeleted ? .done([], .erased) : .rejected(topic.future(offset, next: status.next))
         }
         let value = TopicMessageHead(stored.value).erasedValue
-        return .done(value == stored.value ? [] : [.put(PutOperation(key: stored.key, value: value))], .topic(.erased))
+        return .done(value == stored.value ? [] : [.put(PutOperation(key: stored.key, value: value))], .erased)
     }
 
-    private static func delete(_ topic: Topic, in registry: RegistryView) -> RegistryDecision {
+    private static func delete(_ topic: Topic, in registry: RegistryView) -> RegistryDecision<TopicResult> {
         guard !topic.isReserved else { return .rejected(topic.reservation) }
         guard let tail = TopicTail(of: topic, in: registry.store) else { return .rejected(topic.absence) }
         let end = TopicEnd.storingDeleted(max(tail.end.next, TopicEnd.ofDeleted(in: registry.store)))
         guard registry.allows(.sweeps) else {
-            return .done([.deleteRange(DeleteRangeOperation(topic.keys)), .put(end)], .topic(.deleted))
+            return .done([.deleteRange(DeleteRangeOperation(topic.keys)), .put(end)], .deleted)
         }
         // A new topic of this name begins after these messages, so it need not wait for their sweep.
         let changes: [[MVCC.Operation]] = [
@@ -80,7 +84,7 @@ extension TopicCommand {
             registry.deletingMessages(of: topic, before: tail.end.next),
             [.deleteRange(DeleteRangeOperation(KeyRange(key: topic.recordKey))), .put(end)],
         ]
-        return .done(Array(changes.joined()), .topic(.deleted))
+        return .done(Array(changes.joined()), .deleted)
     }
 }
 

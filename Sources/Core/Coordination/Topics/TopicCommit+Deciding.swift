@@ -19,7 +19,7 @@ extension TopicCommit {
             current: known.offset)
     }
 
-    func decide(in registry: RegistryView) -> RegistryDecision {
+    func decide(in registry: RegistryView) -> RegistryDecision<TopicResult> {
         guard let status = TopicStatus(of: topic, in: registry.store) else { return .rejected(topic.absence) }
         let known = TopicConsumer(consumer, of: topic, in: registry.store)
         if let known, token < known.token {
@@ -31,7 +31,7 @@ extension TopicCommit {
         let key = topic.key(ofConsumer: consumer)
         guard change != .forget else {
             let changes = known == nil ? [] : [MVCC.Operation.deleteRange(DeleteRangeOperation(KeyRange(key: key)))]
-            return .done(changes, .topic(.committed(known?.offset ?? 0)))
+            return .done(changes, .committed(known?.offset ?? 0))
         }
         guard (0...status.next).contains(offset) else { return .rejected(topic.future(offset, next: status.next)) }
         if change == .advance, offset > known?.offset ?? 0, offset < status.initial,
@@ -52,7 +52,7 @@ extension TopicCommit {
         let kept = change == .reset ? offset : max(offset, known?.offset ?? 0)
         let next = TopicConsumer(offset: kept, token: token)
         let changes = known == next ? [] : [MVCC.Operation.put(PutOperation(key: key, value: next.value))]
-        return .done(changes, .topic(.committed(kept)))
+        return .done(changes, .committed(kept))
     }
 }
 

@@ -36,7 +36,7 @@ struct TopicEnd: Hashable, Sendable {
 
     /// The lowest offset that can be assigned at this revision. It is higher than all that earlier histories have assigned.
     static func floor(at revision: Revision, in store: StoreView) -> Int64 {
-        guard revision.number >= CoordinationState.restoreRaiseMin else { return 1 }
+        guard revision.number >= RevisionJumps.restoreRaiseMin else { return 1 }
         return store.get(floorKey).map { Topic.offset(inKey: $0.value) } ?? floor(afterRestores: restores(revision))
     }
 
@@ -48,7 +48,7 @@ struct TopicEnd: Hashable, Sendable {
         var base: Int64 = 0
         if let known = store.get(floorKey) {
             base = max(Topic.offset(inKey: known.value), known.modified.number) - known.modified.number
-        } else if store.revision.number < CoordinationState.timedRevisionsMin {
+        } else if store.revision.number < RevisionJumps.timedRevisionsMin {
             base = floor(afterRestores: restores(store.revision) - 1)
         } else if mayBeFromEtcd {
             // The revisions have come from etcd without the key, so offsets have begun far above the time of day.
@@ -77,11 +77,11 @@ struct TopicEnd: Hashable, Sendable {
     }
 
     private static func restores(_ revision: Revision) -> Int64 {
-        min(revision.number / CoordinationState.restoreRaiseMin, 8_191)
+        min(revision.number / RevisionJumps.restoreRaiseMin, 8_191)
     }
 
     /// Below feature level 5 a restore raises revisions by 2⁴⁰, and each revision adds at most 2¹⁰ messages.
     private static func floor(afterRestores restores: Int64) -> Int64 {
-        max(restores * CoordinationState.restoreRaiseMin * Int64(TopicLimits.messagesPerPublishMax), 1)
+        max(restores * RevisionJumps.restoreRaiseMin * Int64(TopicLimits.messagesPerPublishMax), 1)
     }
 }

@@ -50,7 +50,7 @@ public struct NamespaceUpdate: Hashable, Sendable {
         return try next.validated(replacing: old?.policy)
     }
 
-    func decide(in registry: RegistryView) -> RegistryDecision {
+    func decide(in registry: RegistryView) -> RegistryDecision<UniqueResult> {
         do throws(RegistryError) {
             let old = registry[ClaimName.namespaceKey(name)].map { UniqueNamespace($0.value) }
             let next = try namespace(after: old)

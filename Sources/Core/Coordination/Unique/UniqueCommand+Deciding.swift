@@ -2,7 +2,7 @@ internal import Bytes
 internal import MVCC
 
 extension UniqueCommand {
-    func decide(in registry: RegistryView) -> RegistryDecision {
+    func decide(in registry: RegistryView) -> RegistryDecision<UniqueResult> {
         switch self {
         case .change(let steps): Self.change(steps, in: registry)
         case .submit(let steps, let topic): Self.submit(steps, outcome: topic, in: registry)
@@ -18,7 +18,7 @@ extension UniqueCommand {
         }
     }
 
-    private static func change(_ steps: [ClaimStep], in registry: RegistryView) -> RegistryDecision {
+    private static func change(_ steps: [ClaimStep], in registry: RegistryView) -> RegistryDecision<UniqueResult> {
         var draft = ClaimChanges(registry)
         var claims: [Claim] = []
         var rejections: [RegistryError] = []
@@ -50,13 +50,13 @@ extension UniqueCommand {
                 draft.clear(step.name.namespace, most: ClaimChanges.clearedAtOnce + draft.lookalikeBlocks)
             }
         }
-        return .done(draft.operations, .unique(.claims(claims)))
+        return .done(draft.operations, .claims(claims))
     }
 
     /// Publishes the outcome in the order of the log, together with the changes.
     private static func submit(
         _ steps: [ClaimStep], outcome topic: Topic, in registry: RegistryView
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<UniqueResult> {
         guard let tail = TopicTail(of: topic, in: registry.store), !topic.isReserved else {
             return .rejected(topic.absence)
         }
@@ -68,15 +68,15 @@ extension UniqueCommand {
         case .rejected(let rejection): outcome.rejections = [rejection] + rejection.others
         case .done(let done, let result):
             changes = done
-            if case .unique(.claims(let claims)) = result { outcome.claims = claims }
+            if case .claims(let claims) = result { outcome.claims = claims }
         }
         let offset = registry.append([outcome.encoded], to: topic, tail, &changes)
-        return .done(changes, .unique(.submitted(offset)))
+        return .done(changes, .submitted(offset))
     }
 
     private static func allocate(
         _ count: UInt64, of sequence: [UInt8], in registry: RegistryView
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<UniqueResult> {
         let key = ClaimName.sequenceKey(sequence)
         let last = lastNumber(of: registry[key], in: registry.store)
         let (next, isOver) = last.addingReportingOverflow(count)
@@ -86,7 +86,7 @@ extension UniqueCommand {
         if let rejection = rejection(ofAdvancing: last, to: next, in: registry) { return .rejected(rejection) }
         var value: [UInt8] = []
         value.appendBigEndian(next)
-        return .done([.put(PutOperation(key: key, value: value))], .unique(.allocated(last + 1)))
+        return .done([.put(PutOperation(key: key, value: value))], .allocated(last + 1))
     }
 
     /// Keeps a sequence behind the microseconds since 1970. A later history continues there, whichever backup it has.
@@ -118,14 +118,16 @@ extension UniqueCommand {
             ? UInt64(first.number) : min(last, UInt64(Int64.max)) + UInt64(first.number - used.number)
     }
 
-    private static func standStill(_ name: [UInt8], _ version: UInt64, in registry: RegistryView) -> RegistryDecision {
+    private static func standStill(_ name: [UInt8], _ version: UInt64, in registry: RegistryView) -> RegistryDecision<
+        UniqueResult
+    > {
         do throws(RegistryError) {
             var namespace = try registry.namespace(name)
             try namespace.check(version)
             guard namespace.standsStillUntil <= registry.time else { throw UniqueNamespace.beingChanged }
             namespace.standsStillUntil = registry.time &+ UniqueLimits.standstillNanoseconds
             let put = PutOperation(key: ClaimName.namespaceKey(name), value: namespace.encoded)
-            return .done([.put(put)], .unique(.namespace(version: namespace.version)))
+            return .done([.put(put)], .namespace(version: namespace.version))
         } catch {
             return .rejected(error)
         }
@@ -133,7 +135,7 @@ extension UniqueCommand {
 
     private static func index(
         _ forms: [NameForms], of name: [UInt8], since standstill: Revision, in registry: RegistryView
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<UniqueResult> {
         let key = ClaimName.namespaceKey(name)
         guard let stored = registry[key], stored.modified == standstill,
             case var namespace = UniqueNamespace(stored.value), namespace.standsStillUntil > registry.time,
@@ -145,28 +147,34 @@ extension UniqueCommand {
         namespace.standsStillUntil = max(
             registry.time &+ UniqueLimits.standstillNanoseconds, namespace.standsStillUntil &+ 1)
         draft[key] = ClaimChanges.Kept(value: namespace.encoded)
-        return .done(draft.operations, .unique(.namespace(version: namespace.version)))
+        return .done(draft.operations, .namespace(version: namespace.version))
     }
 
-    private static func resume(_ name: [UInt8], _ version: UInt64, in registry: RegistryView) -> RegistryDecision {
+    private static func resume(_ name: [UInt8], _ version: UInt64, in registry: RegistryView) -> RegistryDecision<
+        UniqueResult
+    > {
         guard var namespace = try? registry.namespace(name), namespace.version == version,
             namespace.standsStillUntil > registry.time, !namespace.isConverting
-        else { return .done([], .unique(.namespace(version: 0))) }
+        else { return .done([], .namespace(version: 0)) }
         namespace.standsStillUntil = 0
         let put = PutOperation(key: ClaimName.namespaceKey(name), value: namespace.encoded)
-        return .done([.put(put)], .unique(.namespace(version: version)))
+        return .done([.put(put)], .namespace(version: version))
     }
 
-    private static func convert(_ count: Int, of name: [UInt8], in registry: RegistryView) -> RegistryDecision {
+    private static func convert(_ count: Int, of name: [UInt8], in registry: RegistryView) -> RegistryDecision<
+        UniqueResult
+    > {
         guard let conversion = PolicyConversion(of: name, in: registry.store),
             let namespace = try? registry.namespace(name)
-        else { return .done([], .unique(.namespace(version: 0))) }
+        else { return .done([], .namespace(version: 0)) }
         var draft = ClaimChanges(registry)
         draft.advance(conversion, by: count, of: name, namespace)
-        return .done(draft.operations, .unique(.namespace(version: namespace.version)))
+        return .done(draft.operations, .namespace(version: namespace.version))
     }
 
-    private static func remove(_ name: [UInt8], isForced: Bool, in registry: RegistryView) -> RegistryDecision {
+    private static func remove(_ name: [UInt8], isForced: Bool, in registry: RegistryView) -> RegistryDecision<
+        UniqueResult
+    > {
         do throws(RegistryError) {
             let namespace = try registry.namespace(name)
             if !isForced, try !ClaimChanges(registry).isEmpty(name) {
@@ -179,7 +187,7 @@ extension UniqueCommand {
             for key in [ClaimName.conversionKey(name), ClaimName.namespaceKey(name)] {
                 changes.append(.deleteRange(DeleteRangeOperation(KeyRange(key: key))))
             }
-            return .done(changes, .unique(.namespace(version: 0)))
+            return .done(changes, .namespace(version: 0))
         } catch {
             return .rejected(error)
         }

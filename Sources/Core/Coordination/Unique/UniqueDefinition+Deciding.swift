@@ -2,7 +2,7 @@ internal import MVCC
 
 extension UniqueDefinition {
     /// - Parameter count: if new steps begin a ``PolicyConversion``, the size of its first slice.
-    func decide(in registry: RegistryView, converting count: Int? = nil) -> RegistryDecision {
+    func decide(in registry: RegistryView, converting count: Int? = nil) -> RegistryDecision<UniqueResult> {
         do throws(RegistryError) {
             let key = ClaimName.namespaceKey(name)
             let current = registry[key]
@@ -37,7 +37,7 @@ extension UniqueDefinition {
             next.standsStillUntil = 0
             draft[key] = ClaimChanges.Kept(value: next.encoded)
             if let conversion, let count { draft.advance(conversion, by: count, of: name, next) }
-            return .done(draft.operations, .unique(.namespace(version: next.version)))
+            return .done(draft.operations, .namespace(version: next.version))
         } catch {
             return .rejected(error)
         }

@@ -198,7 +198,7 @@ import Testing
         expectTrue(log.partitions.allSatisfy { $0.owner == .zero })
         _ = try log.log.add(.registry(.deadline(.finishRecovery), nil))
         expectTrue(
-            log.partitions.allSatisfy { $0.epoch.number > before.epoch.number + CoordinationState.restoreRaiseMin })
+            log.partitions.allSatisfy { $0.epoch.number > before.epoch.number + RevisionJumps.restoreRaiseMin })
         expectTrue(try log.mayWrite(0, log.partitions[0].epoch))
     }
 }

@@ -2,9 +2,9 @@ internal import Bytes
 internal import MVCC
 
 extension PartitionCommand {
-    func decide(in registry: RegistryView) -> RegistryDecision {
+    func decide(in registry: RegistryView) -> RegistryDecision<Revision> {
         if case .release(let member, let grants) = action, let changes = handOver(grants, of: member, in: registry) {
-            return .done(changes.map(MVCC.Operation.put), .partitions(.zero))
+            return .done(changes.map(MVCC.Operation.put), .zero)
         }
         let keys = PartitionKeys(group)
         if registry.placesLater(keys), let decision = decideWithoutPlacement(keys, registry) { return decision }
@@ -42,7 +42,7 @@ extension PartitionCommand {
                 + [keys.rollback, keys.proposal, keys.placement.key].filter { registry[$0] != nil }.map {
                     KeyRange(key: $0)
                 }
-            return .done(ranges.map { .deleteRange(DeleteRangeOperation($0)) }, .partitions(.zero))
+            return .done(ranges.map { .deleteRange(DeleteRangeOperation($0)) }, .zero)
         case .join(let member, let lease): return join(member, lease, mayWait: false, &state, registry)
         case .succeed(let member, let lease): return join(member, lease, mayWait: true, &state, registry)
         case .release(let member, let grants):
@@ -60,7 +60,8 @@ extension PartitionCommand {
 
     /// Decides joins, leaves and releases, which all workers of a large group may send at once, without reading the
     /// whole group. Nil for other commands.
-    private func decideWithoutPlacement(_ keys: PartitionKeys, _ registry: RegistryView) -> RegistryDecision? {
+    private func decideWithoutPlacement(_ keys: PartitionKeys, _ registry: RegistryView) -> RegistryDecision<Revision>?
+    {
         switch action {
         case .join(let member, let lease), .succeed(let member, let lease):
             let settings = PartitionBlocks(of: group, in: registry.store).settings
@@ -77,15 +78,16 @@ extension PartitionCommand {
         }
     }
 
-    private func propose(_ plan: LoadPlan, _ state: inout PartitionGroup, _ registry: RegistryView) -> RegistryDecision
-    {
+    private func propose(_ plan: LoadPlan, _ state: inout PartitionGroup, _ registry: RegistryView) -> RegistryDecision<
+        Revision
+    > {
         let plan = LoadPlan(state.settings.isPaused ? [] : state.possibleChanges(of: plan))
         guard state.settings.approval != .none else {
             state.start(plan)
             return settle(&state, registry)
         }
-        guard !plan.changes.isEmpty else { return .done(withdrawal(state, registry), .partitions(.zero)) }
-        return .done([.put(PutOperation(key: state.keys.proposal, value: plan.encoded))], .partitions(.zero))
+        guard !plan.changes.isEmpty else { return .done(withdrawal(state, registry), .zero) }
+        return .done([.put(PutOperation(key: state.keys.proposal, value: plan.encoded))], .zero)
     }
 
     /// Deletes the leader's plan, if one waits for approval.
@@ -96,7 +98,7 @@ extension PartitionCommand {
 
     private func configure(
         _ settings: PartitionSettings, _ state: inout PartitionGroup, _ registry: RegistryView
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<Revision> {
         guard settings.partitions == state.settings.partitions, settings.boundaries == state.settings.boundaries else {
             return .rejected(
                 RegistryError(
@@ -122,12 +124,12 @@ extension PartitionCommand {
     func settle(
         _ state: inout PartitionGroup, _ registry: RegistryView, _ changes: [MVCC.Operation] = [],
         _ result: Revision = .zero, isApproved: Bool = false
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<Revision> {
         var changes = changes + state.place(in: registry, isApproved: isApproved).map(MVCC.Operation.put)
         if state.excerpt == nil, registry[state.keys.placement.key] != nil {
             changes.append(state.keys.placement.deletion)
         }
-        return .done(changes, .partitions(result))
+        return .done(changes, result)
     }
 
     static func notMember(_ number: Revision) -> RegistryError {
@@ -138,7 +140,7 @@ extension PartitionCommand {
 
     private func decide(
         _ decision: PartitionDecision, _ state: inout PartitionGroup, _ registry: RegistryView
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<Revision> {
         guard state.settings.approval != .none else {
             return .rejected(RegistryError(.policyRejected, "the group's settings leave nothing to be approved"))
         }

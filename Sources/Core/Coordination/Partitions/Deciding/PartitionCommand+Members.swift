@@ -5,7 +5,7 @@ extension PartitionCommand {
     func join(
         _ member: PartitionMember, _ lease: LeaseID, mayWait: Bool, _ state: inout PartitionGroup,
         _ registry: RegistryView
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<Revision> {
         guard registry.leases[lease] != nil else {
             return .rejected(RegistryError(.expired, "there is no such lease; a member is there as long as its lease"))
         }
@@ -89,17 +89,19 @@ extension PartitionCommand {
     private func wait(
         _ member: PartitionMember, _ lease: LeaseID, _ state: PartitionGroup, _ registry: RegistryView,
         _ changes: [MVCC.Operation]
-    ) -> RegistryDecision {
+    ) -> RegistryDecision<Revision> {
         let own = state.successors.first { $0.lease == lease && $0.member.name == member.name }
         let count = state.successors.count + (state.excerpt?.otherSuccessors ?? 0)
         if own == nil, let error = Self.limit(members: count, lease, registry) { return .rejected(error) }
         let number = own?.member.number ?? member.number
         return .done(
             changes + [.put(PutOperation(key: state.keys.successor(number), value: member.encoded, lease: lease))],
-            .partitions(number))
+            number)
     }
 
-    func leave(_ member: Revision, _ state: inout PartitionGroup, _ registry: RegistryView) -> RegistryDecision {
+    func leave(_ member: Revision, _ state: inout PartitionGroup, _ registry: RegistryView) -> RegistryDecision<
+        Revision
+    > {
         let deletions = Self.deletions(of: member, state.keys, registry)
         guard !deletions.isEmpty else { return .rejected(Self.notMember(member)) }
         let puts = state.remove([member], at: registry.revision)

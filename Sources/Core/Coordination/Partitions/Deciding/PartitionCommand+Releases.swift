@@ -24,7 +24,8 @@ extension PartitionCommand {
     }
 
     /// Takes the partitions from their owner, and leaves their grants to a ``Sweep``.
-    func free(_ grants: [PartitionGrant], of member: Revision, in registry: RegistryView) -> RegistryDecision {
+    func free(_ grants: [PartitionGrant], of member: Revision, in registry: RegistryView) -> RegistryDecision<Revision>
+    {
         var blocks = PartitionBlocks(of: group, in: registry.store)
         guard let owner = registry[blocks.keys.member(member)].flatMap({ PartitionMember($0.value) }),
             let settings = blocks.settings
@@ -43,7 +44,7 @@ extension PartitionCommand {
         }
         let changes = blocks.changes
         let puts = changes.isEmpty ? [] : changes + PendingPlacement.adding(to: blocks.keys, in: registry.store)
-        return .done(puts.map(MVCC.Operation.put), .partitions(.zero))
+        return .done(puts.map(MVCC.Operation.put), .zero)
     }
 }
 
