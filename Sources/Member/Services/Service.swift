@@ -1,5 +1,3 @@
-internal import Coordination
-
 /// One gRPC service of a member. It owns everything that its calls need, and runs on the member's event loop.
 ///
 /// To add a service, write a type that conforms to this protocol and list it in ``ServiceTable/types``.
@@ -19,7 +17,8 @@ protocol Service: AnyObject, SendableMetatype {
     /// The client sends no more requests.
     func halfClosed(_ call: Call)
 
-    /// The client has cancelled the call or disconnected, so its response is not needed any more.
+    /// The client has cancelled the call or disconnected, so its response is not needed any more. A call that waits
+    /// needs nothing here: see ``ServiceHost/beginWait(of:for:amount:reading:end:)``.
     func cancelled(_ call: Call)
 
     /// The client has read what was sent, or there is room again for a message that was rejected.
@@ -31,18 +30,8 @@ protocol Service: AnyObject, SendableMetatype {
     /// Called about once a second.
     func everySecond()
 
-    /// There has been no leader for too long: ends the open calls of clients that require one.
-    func endCallsThatRequireLeader()
-
-    /// Ends the calls that would last until their clients end them. Clients continue these at another member.
-    func endStreams(_ error: RequestError)
-
-    /// Users or roles have changed, and authentication is on: ends the open calls whose logins have ended, or whose users may no longer read their keys.
-    /// Called before ``endTurn()``.
-    func endCallsWithoutPermission(in auth: AuthStore)
-
-    /// Ends the calls that wait in a table with a limit: those of one user, or all.
-    func endWaitingCalls(of user: UserName?, _ error: RequestError)
+    /// Ends the threads of the service.
+    func stop()
 }
 
 extension Service {
@@ -52,8 +41,5 @@ extension Service {
     func writable(_ call: Call) {}
     func endTurn() {}
     func everySecond() {}
-    func endCallsThatRequireLeader() {}
-    func endStreams(_ error: RequestError) {}
-    func endCallsWithoutPermission(in auth: AuthStore) {}
-    func endWaitingCalls(of user: UserName?, _ error: RequestError) {}
+    func stop() {}
 }

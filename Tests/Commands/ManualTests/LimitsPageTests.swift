@@ -171,8 +171,8 @@ import Testing
             ["fencing tokens of one write", count(Conditions.fencesMax)],
             ["lock delay", "\(FencedLockLimits.delayMillisecondsMax / 60_000) minutes"],
             ["minimum time for which a lock is held", "\(FencedLockLimits.keptMillisecondsMax / 86_400_000) days"],
-            ["calls that wait at one member, in `holdfast.v1.Locks`", count(LockWaits.countMax)],
-            ["calls that wait at one member, in etcd's locks and elections", count(EtcdLockWaiters.callsMax)],
+            ["calls that wait at one member, in `holdfast.v1.Locks`", count(WaitKind.lock.limit)],
+            ["calls that wait at one member, in etcd's locks and elections", count(WaitKind.etcdLock.limit)],
         ]
     }
 
@@ -197,7 +197,7 @@ import Testing
             ["name of a queue, for `queue put` and `queue work`", bytes(QueueCommands.nameBytesMax)],
             ["an item", "what fits into a request"],
             ["a queue", "what fits into the store"],
-            ["calls that wait for an item at one member", count(ItemWaits.countMax)],
+            ["calls that wait for an item at one member", count(WaitKind.item.limit)],
             [
                 "revisions that automatic compaction keeps for a feed that is behind",
                 count(FeedPosition.revisionsKeptMax),
@@ -211,7 +211,7 @@ import Testing
             ["messages in one publish", count(TopicLimits.messagesPerPublishMax)],
             ["consumers of a topic", count(TopicLimits.consumersMax)],
             ["topics of one subscription", count(TopicLimits.subscribedMax)],
-            ["topics of all subscriptions at one member", count(SubscriptionTable.followedMax)],
+            ["topics of all subscriptions at one member", count(WaitKind.subscription.limit)],
         ]
     }
 

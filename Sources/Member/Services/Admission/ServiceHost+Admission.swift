@@ -173,16 +173,6 @@ extension ServiceHost {
         return entry
     }
 
-    private func endStreamsWhileLeftBehind() {
-        for service in services.all { service.endStreams(.memberIsLeftBehind) }
-    }
-
-    /// For the simulation: the number of calls that last until their clients end them.
-    package var openStreamCount: Int {
-        services.watch.writer.ordered.count + services.lease.keepAlives.ordered.count
-            + services.topics.subscriptions.ordered.count + services.etcdLocks.observers.count
-    }
-
     /// Acts on changes of the ``condition``. Call this in each turn, before the services end theirs.
     func followCondition() {
         let (before, now) = (unmetAtLastTurn, condition.unmet)
@@ -190,7 +180,7 @@ extension ServiceHost {
         unmetAtLastTurn = now
         let lost = now.subtracting(before)
         if lost.contains(.intactData) { services.watch.endStreams(.corruptData) }
-        if lost.contains(.current) { endStreamsWhileLeftBehind() }
+        if lost.contains(.current) { endCallsOfMemberLeftBehind() }
         // A member without a leader completes no read, but it may have replayed its log.
         let gained = before.subtracting(now).intersection([.joined, .localData, .floor])
         guard !gained.isEmpty else { return }

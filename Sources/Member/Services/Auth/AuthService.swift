@@ -62,6 +62,8 @@ final class AuthService: Service {
         ] + routesOfCertificates
     }
 
+    func stop() { passwordThread?.stop() }
+
     func cancelled(_ call: Call) {
         passwords.cancel(call.requestID)
         passwordCalls[call.requestID] = nil

@@ -6,9 +6,6 @@ internal import Replica
 /// Calls of this member's clients that wait for locks and elections of etcd's API, and the requests that the member
 /// itself makes for them.
 struct EtcdLockWaiters {
-    /// Maximum number of waiting calls and entries being released, together. Further calls are rejected. Each takes about a kilobyte.
-    static let callsMax = 16_384
-
     /// The purpose of a request that the member itself makes.
     enum BackgroundRequest {
         case grant(QueueCall)
@@ -43,51 +40,17 @@ struct EtcdLockWaiters {
     private var calls: [RequestID: QueueCall] = [:]
     var queues = QueueWaiters()
     /// Requests that failed and are retried later.
-    private var postponed: [BackgroundRequest] = []
-    /// Counts the calls, and the entries that are being released.
-    private(set) var share = FairShare(limit: callsMax)
-
-    var isEmpty: Bool { calls.isEmpty }
+    var postponed: [BackgroundRequest] = []
 
     var count: Int { calls.count }
 
-    // MARK: Calls
-
     func call(_ id: RequestID) -> QueueCall? { calls.isEmpty ? nil : calls[id] }
 
-    /// Sorted, so that the order is the same in every run.
-    var ordered: [QueueCall] { calls.keys.sorted().compactMap { calls[$0] } }
-
-    mutating func enter(_ call: QueueCall) {
-        calls[call.id] = call
-        share.add(1, of: call.user)
-    }
+    mutating func enter(_ call: QueueCall) { calls[call.id] = call }
 
     mutating func remove(_ call: QueueCall) {
-        if calls.removeValue(forKey: call.id) != nil { share.add(-1, of: call.user) }
+        calls[call.id] = nil
         queues.remove(call.id)
         call.phase = .ended
-    }
-
-    // MARK: Background requests
-
-    mutating func begin(_ backgroundRequest: BackgroundRequest) {
-        if case .release(let release) = backgroundRequest { share.add(1, of: release.user) }
-    }
-
-    mutating func conclude(_ backgroundRequest: BackgroundRequest) {
-        if case .release(let release) = backgroundRequest { share.add(-1, of: release.user) }
-    }
-
-    mutating func postpone(_ backgroundRequest: BackgroundRequest) {
-        postponed.append(backgroundRequest)
-        begin(backgroundRequest)
-    }
-
-    mutating func takePostponed() -> [BackgroundRequest] {
-        guard !postponed.isEmpty else { return [] }
-        defer { postponed = [] }
-        for request in postponed { conclude(request) }
-        return postponed
     }
 }

@@ -25,11 +25,17 @@ extension EtcdLocksService {
         case .release(let release):
             operation = .write(command: command(of: release).encode())
         }
-        waiters.begin(backgroundRequest)
+        charge(1, for: backgroundRequest)
         member.submit(operation, deadline: deadline, requiresLeader: requiresLeader) { [unowned self] reply in
-            waiters.conclude(backgroundRequest)
+            charge(-1, for: backgroundRequest)
             completed(backgroundRequest, reply)
         }
+    }
+
+    /// A release outlives its call, and counts in its place.
+    private func charge(_ amount: Int, for backgroundRequest: EtcdLockWaiters.BackgroundRequest) {
+        guard case .release(let release) = backgroundRequest else { return }
+        member.waiting.charge(amount, to: .etcdLock, of: release.user)
     }
 
     /// The user's auth token may expire before the call ends. The release is therefore checked against the user's
@@ -108,7 +114,8 @@ extension EtcdLocksService {
     ) {
         switch rejection {
         case .leaderLost, .timedOut, .timedOutBeforeHandOver, .noLeader, .tooManyRequests, .diskFull:
-            waiters.postpone(backgroundRequest)
+            waiters.postponed.append(backgroundRequest)
+            charge(1, for: backgroundRequest)
         case .stopping, .tooLarge, .membership, .featureLevel:
             if let waiting { end(waiting, RequestError(rejection)) }
         }
@@ -117,7 +124,8 @@ extension EtcdLocksService {
     /// Retries postponed requests, except releases of entries that no longer exist.
     func everySecond() {
         let view = member.node.state.view
-        for backgroundRequest in waiters.takePostponed() {
+        for backgroundRequest in waiters.postponed.takeAll() {
+            charge(-1, for: backgroundRequest)
             switch backgroundRequest {
             case .release(let release): if release.place.exists(in: view) { send(backgroundRequest) }
             case .grant(let waiting), .entry(let waiting), .read(let waiting):

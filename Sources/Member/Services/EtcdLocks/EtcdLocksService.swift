@@ -126,14 +126,15 @@ final class EtcdLocksService: Service {
     ) throws(RequestError) -> QueueCall {
         try member.checkReliable()
         let caller = try member.caller(of: call)
-        guard waiters.share.admits(of: caller?.user) else {
-            let text =
-                "holdfast: this member has its maximum of \(EtcdLockWaiters.callsMax) calls that wait for locks and elections, or this user its share of them; use another member"
-            throw RequestError(.resourceExhausted, text)
-        }
         // The call itself is counted with a small request.
         if bytes > Self.smallRequestBytes { try call.hold(bytes) }
         let waiting = QueueCall(task, call, caller: caller, phase: phase)
+        try member.beginWait(of: call, for: .etcdLock, reading: [waiting.queue.range]) { [unowned self] reason in
+            guard var error = reason.error else { return giveUp(waiting) }
+            // The call's log entry may be in flight.
+            if case .acquire = task, waiting.place == nil { error.outcome = .unknown }
+            end(waiting, error)
+        }
         if let deadline = call.deadline {
             waiting.deadline = member.loop.schedule(at: deadline) { [unowned self, unowned waiting] in
                 end(waiting, RequestError(.deadlineExceeded, "context deadline exceeded"))
@@ -164,11 +165,6 @@ final class EtcdLocksService: Service {
         waiting.call.fail(rejection)
     }
 
-    func cancelled(_ call: Call) {
-        guard let waiting = waiters.call(call.requestID) else { return }
-        giveUp(waiting)
-    }
-
     private func giveUp(_ waiting: QueueCall) {
         forget(waiting)
         if let place = waiting.place { send(.release(EtcdLockWaiters.Release(place, of: waiting))) }
@@ -177,31 +173,6 @@ final class EtcdLocksService: Service {
     func forget(_ waiting: QueueCall) {
         if let deadline = waiting.deadline { member.loop.cancel(deadline) }
         waiters.remove(waiting)
+        member.endWait(of: waiting.call)
     }
-
-    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
-        for waiting in waiters.ordered where user == nil || waiting.user == user {
-            var error = error
-            // The call's log entry may be in flight.
-            if case .acquire = waiting.task, waiting.place == nil { error.outcome = .unknown }
-            end(waiting, error)
-        }
-    }
-
-    /// Ends the calls in queues whose users have lost their permission. Other calls are checked when their entry is
-    /// applied, or their read has succeeded.
-    func endCallsWithoutPermission(in auth: AuthStore) {
-        for waiting in waiters.ordered where waiting.place != nil || waiting.phase == .following {
-            if let error = auth.openCallError(waiting.queue.range, of: waiting.caller) { end(waiting, error) }
-        }
-    }
-
-    /// The calls of Observe, whose streams never end by themselves.
-    var observers: [QueueCall] { waiters.ordered.filter { if case .observe = $0.task { true } else { false } } }
-
-    func endCallsThatRequireLeader() {
-        for waiting in observers where waiting.requiresLeader { end(waiting, RequestError(EtcdError.noLeader)) }
-    }
-
-    func endStreams(_ error: RequestError) { for waiting in observers { end(waiting, error) } }
 }

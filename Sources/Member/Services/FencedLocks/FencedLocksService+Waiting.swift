@@ -14,8 +14,6 @@ struct LockWait {
     /// The locks, for which the call waits one after the other.
     let names: [LockName]
     let token: Int64
-    var caller: Caller?
-    var user: UserName? { caller?.user }
     /// The response of a Take. Its log entry is already applied, so the call succeeds whatever ends the wait.
     var taken: (response: TakeResponse, replay: Outcome.Replay)?
     var timer: TimerID?
@@ -23,21 +21,15 @@ struct LockWait {
     init(_ call: Call, _ names: [LockName], token: Int64) { (self.call, self.names, self.token) = (call, names, token) }
 }
 
-/// The calls that wait at this member.
+/// The index of the calls that wait for locks.
 struct LockWaits {
-    /// Further calls are rejected.
-    static let countMax = 100_000
-
     fileprivate var calls: [RequestID: LockWait] = [:]
     fileprivate var queues = QueueWaiters()
-    fileprivate var share = FairShare(limit: countMax)
     /// The deadlocks after the changes up to a position.
     fileprivate var found: (position: LockChanges.Position, deadlocks: [Deadlock]) = (LockChanges.Position(), [])
 }
 
 extension FencedLocksService {
-    var share: FairShare { waits.share }
-
     /// Responds once all entries are granted, or one is gone.
     func wait(_ wait: LockWait) throws(RequestError) {
         let state = member.node.state
@@ -65,23 +57,17 @@ extension FencedLocksService {
     }
 
     private func add(_ wait: LockWait) throws(RequestError) {
-        var wait = wait
-        wait.caller = try member.caller(of: wait.call)
-        guard waits.share.admits(of: wait.user) else {
-            throw RequestError(
-                .resourceExhausted,
-                "holdfast: this member has its maximum of \(LockWaits.countMax) calls that wait for locks, or this user its share of them; use another member"
-            )
+        try member.beginWait(of: wait.call, for: .lock, reading: wait.names.map(\.range)) { [unowned self] reason in
+            if let error = reason.error { end(wait, error) } else { forget(wait) }
         }
         waits.calls[wait.call.requestID] = wait
-        waits.share.add(1, of: wait.user)
     }
 
     private func forget(_ wait: LockWait) {
         if let timer = wait.timer { member.loop.cancel(timer) }
-        guard let known = waits.calls.removeValue(forKey: wait.call.requestID) else { return }
+        guard waits.calls.removeValue(forKey: wait.call.requestID) != nil else { return }
         waits.queues.remove(wait.call.requestID)
-        waits.share.add(-1, of: known.user)
+        member.endWait(of: wait.call)
     }
 
     func finish(_ wait: LockWait, isHeld: Bool) {
@@ -99,24 +85,6 @@ extension FencedLocksService {
         forget(wait)
         guard let (response, replay) = wait.taken else { return wait.call.fail(error) }
         wait.call.respond(response.encoded(), again: replay)
-    }
-
-    func cancelled(_ call: Call) {
-        if !waits.calls.isEmpty, let wait = waits.calls[call.requestID] { forget(wait) }
-    }
-
-    /// Sorted, so that the order is the same in every run.
-    private var ordered: [LockWait] { waits.calls.keys.sorted().compactMap { waits.calls[$0] } }
-
-    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
-        for wait in ordered where user == nil || wait.user == user { end(wait, error) }
-    }
-
-    func endCallsWithoutPermission(in auth: AuthStore) {
-        for wait in ordered {
-            let errors = wait.names.compactMap { auth.openCallError($0.range, of: wait.caller) }
-            if let error = errors.first { end(wait, error) }
-        }
     }
 
     /// Ends the calls that no longer wait, after everything that the turn has applied.

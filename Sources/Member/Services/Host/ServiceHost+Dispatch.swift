@@ -68,7 +68,7 @@ extension ServiceHost {
             for service in services.all { service.cancelled(call) }
         }
         takeDeferred(call)
-        cancelRevisionWait(call)
+        cancelWait(of: call)
         services.kv.costlyWrites.cancelled(call)
         let id = call.requestID
         largeResponses.cancel(call)
@@ -103,32 +103,6 @@ extension ServiceHost {
         } catch {
             throw RequestError(error)
         }
-    }
-
-    // MARK: Leaders
-
-    /// After this time without a leader, streams that require one are ended, as in etcd.
-    private var leaderTimeout: Duration { .milliseconds(3 * settings.electionMilliseconds) }
-
-    /// Rejects a stream that requires a leader if there has been none for too long. A killed leader is replaced within milliseconds,
-    /// while its clients connect to the other members. If these rejected them, the clients would have to read everything again.
-    func checkLeader(for call: Call) throws(RequestError) {
-        guard call.requiresLeader, node.raft.leader == nil, let leaderlessSince,
-            loop.now >= leaderlessSince + leaderTimeout
-        else { return }
-        throw RequestError(EtcdError.noLeader)
-    }
-
-    /// Ends the streams that require a leader, if there has been none for too long.
-    func endCallsThatRequireLeader() {
-        guard node.raft.leader == nil else {
-            (leaderlessSince, hasHadLeader) = (nil, true)
-            return
-        }
-        let since = leaderlessSince ?? loop.now
-        leaderlessSince = since
-        guard loop.now >= since + leaderTimeout else { return }
-        for service in services.all { service.endCallsThatRequireLeader() }
     }
 }
 

@@ -15,7 +15,6 @@ extension ServiceHost {
     /// A deferred call that waits for a revision.
     struct RevisionWait {
         var call: Call
-        var user: UserName?
         var revision: Revision
         var deadline: Instant
     }
@@ -36,11 +35,17 @@ extension ServiceHost {
     func deferUntil(_ revision: Revision, _ index: Int, _ message: UnsafeRawBufferPointer?, _ call: Call)
         throws(RequestError)
     {
-        let user = sharer(of: call)
-        guard revisionWaitShare.admits(of: user) else { throw RequestError(EtcdError.tooManyRequests) }
-        try keep(index, message, call)
-        revisionWaitShare.add(1, of: user)
-        let wait = RevisionWait(call: call, user: user, revision: revision, deadline: deadline(of: call))
+        try beginWait(of: call, for: .revision) { [unowned self] end in
+            _ = revisionWaits.remove(call.requestID.number)
+            if let error = end.error { failDeferred(call, error) }
+        }
+        do throws(RequestError) {
+            try keep(index, message, call)
+        } catch {
+            endWait(of: call)
+            throw error
+        }
+        let wait = RevisionWait(call: call, revision: revision, deadline: deadline(of: call))
         revisionWaits.set(wait, for: call.requestID.number)
     }
 
@@ -55,22 +60,14 @@ extension ServiceHost {
 
     /// Ends the calls whose deadline has passed.
     func expireRevisionWaits() {
-        endRevisionWaits(RequestError(EtcdError.timeoutWaitAppliedIndex)) { [now = loop.now] in $0.deadline <= now }
+        for wait in takeRevisionWaits(where: { $0.deadline <= loop.now }) {
+            failDeferred(wait.call, RequestError(EtcdError.timeoutWaitAppliedIndex))
+        }
     }
-
-    func endRevisionWaits(_ error: RequestError, where isOver: (RevisionWait) -> Bool) {
-        for wait in takeRevisionWaits(where: isOver) { failDeferred(wait.call, error) }
-    }
-
-    func cancelRevisionWait(_ call: Call) { _ = takeRevisionWait(call.requestID.number) }
 
     private func takeRevisionWaits(where isTaken: (RevisionWait) -> Bool) -> [RevisionWait] {
-        revisionWaits.keys { isTaken($1) }.compactMap(takeRevisionWait)
-    }
-
-    private func takeRevisionWait(_ number: UInt64) -> RevisionWait? {
-        guard let wait = revisionWaits.remove(number) else { return nil }
-        revisionWaitShare.add(-1, of: wait.user)
-        return wait
+        let taken = revisionWaits.keys { isTaken($1) }.compactMap { revisionWaits.remove($0) }
+        for wait in taken { endWait(of: wait.call) }
+        return taken
     }
 }

@@ -17,14 +17,12 @@ extension ServiceHost {
         var revision = AuthRevision.initial
     }
 
-    /// Lets the services check their open calls, if the last step has changed users or roles.
+    /// Checks the open calls, if the last step has changed users or roles.
     func checkOpenCalls() {
         let version = PermissionsVersion(isEnabled: node.state.auth.isEnabled, revision: node.state.auth.revision)
         guard version != permissionsVersion else { return }
         permissionsVersion = version
-        let auth = node.state.auth
-        // Leases keep their renewers while authentication is off, so the lease service must see deleted users then too.
-        for service in auth.isEnabled ? services.all : [services.lease] { service.endCallsWithoutPermission(in: auth) }
+        endCallsWithoutPermission()
     }
 
     func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }

@@ -36,13 +36,13 @@ public final class ServiceHost {
     public internal(set) var condition: MemberCondition
     var unmetAtLastTurn: MemberRequirements = []
     var deferred: DeferredCalls
+    var waiting = WaitingCalls()
 
     private(set) lazy var services = ServiceTable(of: self)
     /// The requests that wait for the replica, by the number of their ``RequestID``.
     var pending: IntegerMap<PendingRequest>
     var internalRequests: UInt32 = 0
     var revisionWaits: IntegerMap<RevisionWait>
-    var revisionWaitShare = FairShare(limit: 65_536)
     var revisionWaitsSeen = Revision.zero
     /// Users and roles at the last check of the open calls.
     var permissionsVersion = PermissionsVersion()
@@ -98,9 +98,7 @@ public final class ServiceHost {
 
     /// Ends the threads of the services.
     public func stop() {
-        services.auth.passwordThread?.stop()
-        services.maintenance.backupThread?.stop()
-        services.partitions.loads.stop()
+        for service in services.all { service.stop() }
     }
 
     /// Call this in each turn, after everything that the turn has applied.

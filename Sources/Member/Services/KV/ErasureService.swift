@@ -14,6 +14,11 @@ final class ErasureService: Service {
         let call: Call
         /// The result of a physical compaction. Nil for a call of `Wait`, which returns within a second in any case.
         let compaction: Outcome?
+
+        /// A compaction was applied, so its error must not report it as not applied.
+        func fail(_ error: RequestError) {
+            call.fail(compaction == nil ? error : RequestError(.timeout, outcome: .unknown))
+        }
     }
 
     private unowned let member: ServiceHost
@@ -53,7 +58,16 @@ final class ErasureService: Service {
     }
 
     private func wait(_ waiter: Waiter) {
-        if member.node.state.isErasing { waiters.append(waiter) } else { respond(to: waiter) }
+        guard member.node.state.isErasing else { return respond(to: waiter) }
+        do throws(RequestError) {
+            try member.beginWait(of: waiter.call, for: .longWork) { [unowned self] end in
+                waiters.removeAll { $0.call == waiter.call }
+                if let error = end.error { waiter.fail(error) }
+            }
+            waiters.append(waiter)
+        } catch {
+            waiter.fail(error)
+        }
     }
 
     private func respond(to waiter: Waiter) {
@@ -62,11 +76,11 @@ final class ErasureService: Service {
     }
 
     private func take(where isTaken: (Waiter) -> Bool = { _ in true }) -> [Waiter] {
-        defer { waiters.removeAll(where: isTaken) }
-        return waiters.filter(isTaken)
+        let taken = waiters.filter(isTaken)
+        waiters.removeAll(where: isTaken)
+        for waiter in taken { member.endWait(of: waiter.call) }
+        return taken
     }
-
-    func cancelled(_ call: Call) { if !waiters.isEmpty { waiters.removeAll { $0.call == call } } }
 
     func endTurn() {
         guard !waiters.isEmpty, !member.node.state.isErasing else { return }
@@ -79,13 +93,7 @@ final class ErasureService: Service {
         for waiter in take(where: { $0.compaction == nil }) { respond(to: waiter) }
         let (index, now) = (member.node.state.appliedIndex, member.loop.now)
         guard !waiters.isEmpty, let progress, progress.index == index else { return progress = (index, now) }
-        if now >= progress.since + member.requestTimeout { endStreams(RequestError(.timeout, outcome: .unknown)) }
-    }
-
-    /// The compaction was applied, so the error must not report it as not applied.
-    func endStreams(_ error: RequestError) {
-        for waiter in take() {
-            waiter.call.fail(waiter.compaction == nil ? error : RequestError(.timeout, outcome: .unknown))
-        }
+        guard now >= progress.since + member.requestTimeout else { return }
+        for waiter in take() { waiter.fail(RequestError(.timeout, outcome: .unknown)) }
     }
 }

@@ -59,9 +59,6 @@ extension LeaseService {
         }
     }
 
-    /// A user who is added again under the same name counts as a different user.
-    func endCallsWithoutPermission(in auth: AuthStore) { forgetLogins(where: auth.hasLifeEnded) }
-
     /// Forgets these logins, so that their renewals need a valid auth token again.
     func forgetLogins(where isGone: (Principal) -> Bool) {
         keepAlives.forgetLogins(where: isGone)

@@ -39,6 +39,8 @@ final class MaintenanceService: Service {
         defragmentations.waiting.removeAll { $0 == call }
     }
 
+    func stop() { backupThread?.stop() }
+
     func endTurn() { advanceHashings() }
 
     @_optimize(none)

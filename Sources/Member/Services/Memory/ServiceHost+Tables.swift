@@ -87,9 +87,7 @@ extension ServiceHost {
                 "holdfast: table must be client-ids, request-ids, tokens, waiting-calls, fences or sequences, or audit or registry-history without a user"
             )
         }
-        let error = RequestError(.unavailable, "holdfast: an operator ended the calls that wait at this member")
-        for service in services.all { service.endWaitingCalls(of: user, error) }
-        endRevisionWaits(error) { user == nil || $0.user == user }
+        clearWaits(of: user)
         call.respond(HoldfastResponse.headerAlone(header()))
     }
 
@@ -105,11 +103,7 @@ extension ServiceHost {
     }
 
     private var waitingCalls: [TableUsage] {
-        [
-            ("etcd-lock-waits", services.etcdLocks.waiters.share), ("lock-waits", services.fencedLocks.share),
-            ("item-waits", services.queues.waits.share),
-            ("subscriptions", services.topics.subscriptions.share), ("revision-waits", revisionWaitShare),
-        ].map { TableUsage(name: $0, entries: $1.total, limit: $1.limit) }
+        WaitKind.allCases.map { TableUsage(name: $0.rawValue, entries: waiting.share(of: $0).total, limit: $0.limit) }
     }
 
     /// What is counted for the calls of clients. Each count is zero when no client is connected.

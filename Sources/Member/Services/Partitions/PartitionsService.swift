@@ -19,6 +19,8 @@ final class PartitionsService: Service {
         recent = RecentGroups()
     }
 
+    func stop() { loads.stop() }
+
     var routes: [Route] {
         [
             Route(.partitionsConfigure, configure), Route(.partitionsUpdate, update), Route(.partitionsJoin, join),

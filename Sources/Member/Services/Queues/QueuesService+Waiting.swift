@@ -8,14 +8,10 @@ internal import Protobuf
 internal import Reactor
 internal import Replica
 
-/// The calls of Wait at this member.
+/// The index of the calls of Wait.
 struct ItemWaits {
-    /// Further calls are rejected.
-    static let countMax = 100_000
-
     fileprivate struct Wait {
         let call: Call
-        let caller: Caller?
         let line: Line.Name
         let reportsOtherKey: Bool
     }
@@ -41,7 +37,6 @@ struct ItemWaits {
     fileprivate var isStirred: Set<Line.Name> = []
     /// The revision up to which changes of keys have been checked for free items.
     fileprivate var seen = Revision.zero
-    fileprivate(set) var share = FairShare(limit: countMax)
 
     fileprivate mutating func stir(_ name: Line.Name) {
         if lines[name] != nil, isStirred.insert(name).inserted { stirred.append(name) }
@@ -57,18 +52,10 @@ extension QueuesService {
 
     func wait(_ request: WaitForItemRequest, _ call: Call) throws(RequestError) {
         let queue = try readable(request.queue, ownIDs: request.ownIDs, call)
-        let (name, caller) = (ItemWaits.Line.Name(queue: queue.name, scope: queue.scope), try member.caller(of: call))
-        guard waits.share.admits(of: caller?.user) else {
-            throw RequestError(
-                .resourceExhausted,
-                "holdfast: this member has its maximum of \(ItemWaits.countMax) calls that wait for items, or this user its share of them; use another member",
-                .wait
-            )
-        }
+        let name = ItemWaits.Line.Name(queue: queue.name, scope: queue.scope)
+        try member.beginWait(of: call, for: .item, reading: queue.ranges) { [unowned self] in end(call, $0) }
         if waits.calls.isEmpty { waits.seen = member.node.state.revision }
-        waits.calls[call.requestID] = ItemWaits.Wait(
-            call: call, caller: caller, line: name, reportsOtherKey: request.reportOtherKey)
-        waits.share.add(1, of: caller?.user)
+        waits.calls[call.requestID] = ItemWaits.Wait(call: call, line: name, reportsOtherKey: request.reportOtherKey)
         waits.lines[name, default: ItemWaits.Line()].calls.append(call.requestID)
         waits.stir(name)
         member.loop.requestTurn()
@@ -95,7 +82,7 @@ extension QueuesService {
         guard seen < current, current.number - seen.number <= Self.revisionsMax,
             view.changesFloor(ofKeysLike: anyKey) <= seen
         else {
-            for wait in ordered { waits.stir(wait.line) }
+            for wait in waits.calls.keys.sorted().compactMap({ waits.calls[$0] }) { waits.stir(wait.line) }
             return
         }
         let taken = ".taken".utf8
@@ -150,7 +137,7 @@ extension QueuesService {
     @discardableResult
     private func forget(_ id: RequestID) -> ItemWaits.Wait? {
         guard let wait = waits.calls.removeValue(forKey: id) else { return nil }
-        waits.share.add(-1, of: wait.caller?.user)
+        member.endWait(of: wait.call)
         if let place = waits.lines[wait.line]?.calls.firstIndex(of: id) {
             waits.lines[wait.line]?.calls.remove(at: place)
         }
@@ -162,28 +149,17 @@ extension QueuesService {
         return wait
     }
 
-    /// Sorted, so that the order is the same in every run.
-    private var ordered: [ItemWaits.Wait] { waits.calls.keys.sorted().compactMap { waits.calls[$0] } }
-
-    func cancelled(_ call: Call) { if !waits.calls.isEmpty { forget(call.requestID) } }
-
-    func endStreams(_ error: RequestError) { endWaitingCalls(of: nil, error) }
-
-    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
-        for wait in ordered where user == nil || wait.caller?.user == user {
-            forget(wait.call.requestID)?.call.fail(error)
-        }
-    }
-
-    func endCallsWithoutPermission(in auth: AuthStore) {
-        for wait in ordered {
-            let queue = StoredQueue(name: wait.line.queue, scope: wait.line.scope, view: member.node.state.view)
-            guard queue.ranges.contains(where: { auth.openCallError($0, of: wait.caller) != nil }) else { continue }
+    private func end(_ call: Call, _ reason: WaitEnd) {
+        forget(call.requestID)
+        switch reason {
+        case .cancelled: break
+        case .failed(let error): call.fail(error)
+        case .forbidden:
             // Respond without an error: the user may still have permission for a part of the queue, which the next call
             // finds out.
             var response = WaitForItemResponse()
             response.header = member.header()
-            forget(wait.call.requestID)?.call.respond(response.encoded())
+            call.respond(response.encoded())
         }
     }
 }

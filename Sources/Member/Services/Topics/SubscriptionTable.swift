@@ -8,8 +8,6 @@ internal import Replica
 ///
 /// A turn checks the registry keys that it has changed, not all subscriptions. Each subscription reads on its own, as fast as its client does.
 struct SubscriptionTable {
-    /// Maximum number of topics in all subscriptions, each counted once per subscription. Each takes some hundred bytes.
-    static let followedMax = 200_000
     /// How many subscribers are woken in one turn. The others follow in the next.
     private static let wokenPerTurnMax = 1_024
     /// How many revisions are searched for changes in one turn. Beyond that, for example after a snapshot from the leader,
@@ -30,7 +28,6 @@ struct SubscriptionTable {
 
     private var subscriptions: [RequestID: Subscription] = [:]
     private var audiences: [Topic: Audience] = [:]
-    private(set) var share = FairShare(limit: followedMax)
     private var woken: [Subscription] = []
     /// Subscribers have been woken for the changes up to this revision.
     private var seen = Revision.zero
@@ -40,16 +37,12 @@ struct SubscriptionTable {
     var isEmpty: Bool { subscriptions.isEmpty }
     var hasWoken: Bool { !woken.isEmpty }
 
-    /// Sorted, so that the order is the same in every run.
-    var ordered: [Subscription] { subscriptions.keys.sorted().compactMap { subscriptions[$0] } }
-
     /// `view` is the one that the subscription's reader began with, or an earlier one.
     mutating func enter(_ subscription: Subscription, at view: StoreView) {
         if isEmpty { seen = view.revision }
         subscriptions[subscription.id] = subscription
         for topic in subscription.reader.topics {
             audiences[topic, default: Audience()].members.append(subscription)
-            share.add(1, of: subscription.user)
         }
     }
 
@@ -60,7 +53,6 @@ struct SubscriptionTable {
             audiences[topic]?.ended += 1
             audiences[topic]?.sweep()
             if audiences[topic]?.members.isEmpty == true { audiences[topic] = nil }
-            share.add(-1, of: gone.user)
         }
         if isEmpty { (woken, lastPiece) = ([], nil) }
     }

@@ -16,13 +16,6 @@ extension TopicsService {
     /// request.
     func subscribe(_ starts: [Topic: TopicStart], _ call: Call) throws(RequestError) {
         let view = member.node.state.view
-        let caller = try member.caller(of: call)
-        guard subscriptions.share.admits(starts.count, of: caller?.user) else {
-            throw RequestError(
-                .resourceExhausted,
-                "holdfast: this member has its maximum number of subscribed topics, or this user its share of them; use another member"
-            )
-        }
         for topic in starts.keys { try member.requireReadable(topic.messages, call) }
         let reader: TopicReader
         do throws(RegistryError) {
@@ -30,7 +23,13 @@ extension TopicsService {
         } catch {
             throw RequestError(error)
         }
-        let subscription = Subscription(reader, call, caller: caller)
+        let ranges = reader.topics.map(\.messages)
+        try member.beginWait(of: call, for: .subscription, amount: ranges.count, reading: ranges) {
+            [unowned self] end in
+            subscriptions.remove(call.requestID)
+            if let error = end.error { call.failStream(error) }
+        }
+        let subscription = Subscription(reader, call)
         subscriptions.enter(subscription, at: view)
         call.beginResponse()
         // A reader needs a cursor for its start too.
@@ -58,6 +57,7 @@ extension TopicsService {
             return nil
         } catch {
             subscriptions.remove(subscription.id)
+            member.endWait(of: subscription.call)
             throw error
         }
     }
@@ -89,38 +89,6 @@ extension TopicsService {
         subscriptions.look(at: view)
         for subscription in subscriptions.takeWoken() { subscription.call.wake() }
         if subscriptions.hasWoken { member.loop.requestTurn() }
-    }
-
-    func endCallsWithoutPermission(in auth: AuthStore) {
-        for subscription in subscriptions.ordered {
-            let errors = subscription.reader.topics.compactMap {
-                auth.openCallError($0.messages, of: subscription.caller)
-            }
-            if let error = errors.first { end(subscription, error) }
-        }
-    }
-
-    func endCallsThatRequireLeader() {
-        for subscription in subscriptions.ordered where subscription.requiresLeader {
-            end(subscription, RequestError(EtcdError.noLeader))
-        }
-    }
-
-    func endStreams(_ error: RequestError) { endWaitingCalls(of: nil, error) }
-
-    func endWaitingCalls(of user: UserName?, _ error: RequestError) {
-        for subscription in subscriptions.ordered where user == nil || subscription.user == user {
-            end(subscription, error)
-        }
-    }
-
-    func cancelled(_ call: Call) {
-        subscriptions.remove(call.requestID)
-    }
-
-    private func end(_ subscription: Subscription, _ rejection: RequestError) {
-        subscriptions.remove(subscription.id)
-        subscription.call.failStream(rejection)
     }
 }
 

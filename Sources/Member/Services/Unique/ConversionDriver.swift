@@ -1,4 +1,5 @@
 internal import Coordination
+internal import EtcdAPI
 internal import MVCC
 internal import Raft
 internal import Replica
@@ -27,11 +28,19 @@ final class ConversionDriver {
 
     /// Responds to a call when the namespace accepts changes again.
     func finish(_ name: [UInt8], _ call: Call, with response: [UInt8]) {
-        waiters.append(Waiter(name: name, call: call, response: response))
+        // The new policy is in force, so an error must not report it as not applied.
+        let timeout = RequestError(.timeout, outcome: .unknown)
+        do throws(RequestError) {
+            try member.beginWait(of: call, for: .longWork) { [unowned self] end in
+                waiters.removeAll { $0.call == call }
+                if end.error != nil { call.fail(timeout) }
+            }
+            waiters.append(Waiter(name: name, call: call, response: response))
+        } catch {
+            call.fail(timeout)
+        }
         drive(name)
     }
-
-    func cancelled(_ call: Call) { waiters.removeAll { $0.call == call } }
 
     func everySecond() {
         var names = waiters.map(\.name)
@@ -51,7 +60,10 @@ final class ConversionDriver {
         guard PolicyConversion(of: name, in: member.node.state.view) != nil else {
             let done = waiters.filter { $0.name == name }
             waiters.removeAll { $0.name == name }
-            for waiter in done { waiter.call.respond(waiter.response) }
+            for waiter in done {
+                member.endWait(of: waiter.call)
+                waiter.call.respond(waiter.response)
+            }
             return
         }
         let slice = Command.registry(.unique(.convert(namespace: name, count: sliceSize)), nil)

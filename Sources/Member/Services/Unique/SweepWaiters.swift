@@ -26,10 +26,12 @@ final class SweepWaiters {
         guard waiters.count < Self.countMax, ClaimName.hasRemains(of: name, in: member.node.state.view) else {
             return try resume()
         }
+        try member.beginWait(of: call, for: .longWork) { [unowned self] end in
+            waiters.removeAll { $0.call == call }
+            if let error = end.error { call.fail(error) }
+        }
         waiters.append(Waiter(name: name, call: call, resume: resume))
     }
-
-    func cancelled(_ call: Call) { waiters.removeAll { $0.call == call } }
 
     func endTurn() {
         guard !waiters.isEmpty else { return }
@@ -46,7 +48,8 @@ final class SweepWaiters {
     private func resume(where isReady: (Waiter) -> Bool) {
         let ready = waiters.filter(isReady)
         for waiter in ready {
-            cancelled(waiter.call)
+            waiters.removeAll { $0.call == waiter.call }
+            member.endWait(of: waiter.call)
             do throws(RequestError) { try waiter.resume() } catch { waiter.call.fail(error) }
         }
     }

@@ -55,8 +55,6 @@ final class UniqueService: Service {
 
     func cancelled(_ call: Call) {
         policyChanges.removeAll { $0.call == call }
-        conversions.cancelled(call)
-        sweepWaiters.cancelled(call)
         endStandstills { $0 == call }
     }
 

@@ -64,7 +64,7 @@ extension WatchService {
 
     func endStreams(_ error: RequestError) { for stream in writer.ordered { endWatch(stream, error) } }
 
-    func endCallsThatRequireLeader() {
+    func endStreamsThatRequireLeader() {
         for stream in writer.ordered where stream.requiresLeader {
             endWatch(stream, RequestError(EtcdError.noLeader))
         }

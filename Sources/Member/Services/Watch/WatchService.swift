@@ -210,7 +210,7 @@ extension WatchService {
         }
     }
 
-    func endCallsWithoutPermission(in auth: AuthStore) {
+    func endWatchersWithoutPermission(in auth: AuthStore) {
         for stream in writer.ordered {
             if let error = auth.loginError(of: stream.caller) {
                 endWatch(stream, error)

@@ -18,7 +18,7 @@ final class MemberObserver: @unchecked Sendable {
     private var isOutOfSpace = false
     /// Since when the clients have exceeded their share of memory, and for how many turns that has been overdue.
     private var overdraft: (since: Duration, turns: Int)?
-    private var turnsWithStaleStreams = 0
+    private var turnsWithStaleCalls = 0
     private var room = RoomChecker()
 
     init(of member: MemberService, _ process: SimulatedProcess) {
@@ -58,10 +58,10 @@ final class MemberObserver: @unchecked Sendable {
             member.kernel.violate(.l10, "\(name) lets a call wait for token \(token), which holds its lock or is gone")
         }
         if services.areWatchersAhead { member.kernel.violate(.w3, "the watchers of \(name) skip the next revisions") }
-        turnsWithStaleStreams =
-            services.node.isLeftBehind && services.openStreamCount > 0 ? turnsWithStaleStreams + 1 : 0
-        if turnsWithStaleStreams == 3 {
-            member.kernel.violate(.v11, "\(name) keeps streams open, although it cannot store what is committed")
+        turnsWithStaleCalls =
+            services.node.isLeftBehind && services.lastingCallCount > 0 ? turnsWithStaleCalls + 1 : 0
+        if turnsWithStaleCalls == 3 {
+            member.kernel.violate(.v11, "\(name) keeps calls waiting, although it cannot store what is committed")
         }
         if let finding = room.finding(in: services) { member.kernel.violate(.k9, "\(name) \(finding)") }
         if isOutOfSpace != services.node.isOutOfSpace {
