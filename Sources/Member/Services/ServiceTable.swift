@@ -5,15 +5,6 @@ internal import HoldfastAPI
 
 /// The services of a member.
 public final class ServiceTable {
-    static let types: [any Service.Type] = [
-        KVService.self, WatchService.self, LeaseService.self, ClusterService.self, MaintenanceService.self,
-        AuthService.self, EtcdLocksService.self, HealthService.self, ReflectionService.self,
-        OperationsService.self, KeysService.self, FencesService.self, FencedLocksService.self, TopicsService.self,
-        UniqueService.self, ErasureService.self,
-        PartitionsService.self, MigrationService.self, UpgradeService.self, InspectService.self, AuditService.self,
-        QuotasService.self, QueuesService.self, BatchService.self,
-    ]
-
     /// The methods for the gRPC server. Sessions refer to a method by its index in ``AnyMethod/all``.
     public static var grpcMethods: MethodTable {
         MethodTable(
@@ -46,23 +37,16 @@ public final class ServiceTable {
     let handlers: [Route.Handler]
     private let byMethod: [any Service]
 
-    // Services that others need.
+    // The services that the host itself needs.
     let kv: KVService
-    let auth: AuthService
     let watch: WatchService
     let lease: LeaseService
-    let maintenance: MaintenanceService
-    let etcdLocks: EtcdLocksService
     let quotas: QuotasService
-    let fencedLocks: FencedLocksService
-    let topics: TopicsService
     let erasure: ErasureService
-    let queues: QueuesService
     let batches: BatchService
-    let partitions: PartitionsService
 
-    init(of member: ServiceHost) {
-        let all = Self.types.map { $0.init(member) }
+    init(_ types: [any Service.Type], of member: ServiceHost) {
+        let all = types.map { $0.init(member) }
         self.all = all
         let routes = all.flatMap { service in service.routes.map { (route: $0, service: service) } }
         invariant(routes.count == AnyMethod.all.count, "each route is for a method of the table, and no method has two")
@@ -74,23 +58,18 @@ public final class ServiceTable {
         }
         (handlers, byMethod) = (ordered.map(\.route.handler), ordered.map(\.service))
         kv = Self.find(in: all)
-        auth = Self.find(in: all)
         watch = Self.find(in: all)
         lease = Self.find(in: all)
-        maintenance = Self.find(in: all)
-        etcdLocks = Self.find(in: all)
         quotas = Self.find(in: all)
-        fencedLocks = Self.find(in: all)
-        topics = Self.find(in: all)
         erasure = Self.find(in: all)
-        queues = Self.find(in: all)
         batches = Self.find(in: all)
-        partitions = Self.find(in: all)
     }
 
-    static func find<Wanted: Service>(_ type: Wanted.Type = Wanted.self, in all: [any Service]) -> Wanted {
+    func find<Wanted: Service>(_ type: Wanted.Type) -> Wanted { Self.find(in: all) }
+
+    private static func find<Wanted: Service>(in all: [any Service]) -> Wanted {
         guard let found = all.lazy.compactMap({ $0 as? Wanted }).first else {
-            unreachable("the service is listed above")
+            unreachable("every service is listed")
         }
         return found
     }

@@ -162,7 +162,7 @@ final class MemberInMemory {
 
     /// Backups are built on another thread.
     private func finishBackups() {
-        while let thread = host.services.maintenance.backupThread, thread.outstanding > 0 {
+        while let thread = host.services.find(MaintenanceService.self).backupThread, thread.outstanding > 0 {
             #expect(throws: Never.self) { try host.loop.turn(waitingAtMost: .milliseconds(100)) }
         }
     }

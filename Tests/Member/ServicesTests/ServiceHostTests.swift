@@ -86,7 +86,8 @@ import Testing
         try member.apply(.put(PutOperation(key: key, value: [UInt8](repeating: 7, count: 1 << 20))))
         let call = try member.request(.snapshot, SnapshotRequest())
         member.stepInputs()
-        expectTrue(call.responses.isEmpty && member.host.services.maintenance.backupThread?.outstanding == 1)
+        expectTrue(
+            call.responses.isEmpty && member.host.services.find(MaintenanceService.self).backupThread?.outstanding == 1)
         try member.apply(.deleteRange(DeleteRangeOperation(KeyRange(key: key))))
         let bytes = try call.responses.map { try SnapshotResponse(decoding: $0).blob.count }
         expectTrue(call.status == .ok && bytes.reduce(0, +) > 1 << 20 && bytes.last == 32)

@@ -45,7 +45,7 @@ extension ServiceHost {
             try deferUntilRead(index, message, call)
             return .deferred
         }
-        if !hasRead, flags.mayBeBehindToken, services.auth.hasTokenFromAhead(call) {
+        if !hasRead, flags.mayBeBehindToken, logins.hasTokenFromAhead(call) {
             try deferUntilRead(index, message, call)
             return .deferred
         }

@@ -13,10 +13,6 @@ internal import ServerConfiguration
 final class AuthService: Service {
     unowned let member: ServiceHost
     let tokens: TokenIssuer
-    /// Tokens whose validity is being extended through the log.
-    var extending: Set<SHA256Digest> = []
-    /// Users whose new certificates are being recorded in the Raft log.
-    var noting: Set<UserName> = []
 
     var passwords = PasswordQueue()
     /// The calls of the queued passwords.
@@ -24,7 +20,6 @@ final class AuthService: Service {
     /// The thread that checks passwords. It is started for the first one.
     var passwordThread: WorkerThread?
     var failures = LoginFailures()
-    var checkedTokens = CheckedTokens()
 
     init(_ member: ServiceHost) {
         self.member = member

@@ -100,7 +100,7 @@ extension FencedLocksService {
 extension ServiceHost {
     /// The current deadlocks. Many waiters ask for them, so they are searched only after a change.
     public var deadlocks: [Deadlock] {
-        let (service, changes) = (services.fencedLocks, node.state.lockTable.changes)
+        let (service, changes) = (services.find(FencedLocksService.self), node.state.lockTable.changes)
         if changes.since(service.waits.found.position)?.isEmpty != true {
             service.waits.found = (changes.end, node.state.locks.deadlocks)
         }
@@ -109,7 +109,7 @@ extension ServiceHost {
 
     /// For the simulation: nil at the end of each turn, unless a call that waits for a lock was overlooked.
     package var overlookedLockToken: Int64? {
-        [services.fencedLocks.waits.queues, services.etcdLocks.waiters.queues]
+        [services.find(FencedLocksService.self).waits.queues, services.find(EtcdLocksService.self).waiters.queues]
             .compactMap { $0.isEmpty ? nil : $0.overlookedToken(in: node.state) }.min()
     }
 }

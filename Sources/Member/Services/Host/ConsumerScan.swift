@@ -55,7 +55,7 @@ extension ServiceHost {
     /// Identifies the reader of `/metrics`. `knowsUsers` is false while the member may have topics and quotas, but not
     /// yet the users whose permissions protect their names.
     func readerOfMetrics(token: [UInt8]?, certificate: UserCertificate?) -> (knowsUsers: Bool, principal: Principal?) {
-        let principal = isAuthEnabled ? try? services.auth.principal(token: token, certificate: certificate) : nil
+        let principal = isAuthEnabled ? try? logins.principal(token: token, certificate: certificate) : nil
         return (condition.unmet.isDisjoint(with: [.joined, .permissions, .noMigration]), principal)
     }
 

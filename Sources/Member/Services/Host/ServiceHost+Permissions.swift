@@ -25,7 +25,7 @@ extension ServiceHost {
         endCallsWithoutPermission()
     }
 
-    func principal(of call: Call) throws(RequestError) -> Principal? { try services.auth.principal(of: call) }
+    func principal(of call: Call) throws(RequestError) -> Principal? { try logins.principal(of: call) }
 
     /// The command for the log: see ``attribute(_:to:)``.
     func authorised(_ command: Command, _ call: Call) throws(RequestError) -> Command {

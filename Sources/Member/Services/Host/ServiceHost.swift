@@ -4,7 +4,7 @@ internal import Determinism
 internal import EtcdAPI
 internal import MVCC
 internal import Observability
-public import Raft
+internal import Raft
 internal import Reactor
 public import Replica
 internal import ServerConfiguration
@@ -38,7 +38,9 @@ public final class ServiceHost {
     var deferred: DeferredCalls
     var waiting = WaitingCalls()
 
-    private(set) lazy var services = ServiceTable(of: self)
+    private let serviceTypes: [any Service.Type]
+    private(set) lazy var services = ServiceTable(serviceTypes, of: self)
+    private(set) lazy var logins = Logins(self)
     /// The requests that wait for the replica, by the number of their ``RequestID``.
     var pending: IntegerMap<PendingRequest>
     var internalRequests: UInt32 = 0
@@ -65,13 +67,13 @@ public final class ServiceHost {
     var isEvicting = false
     var feeds = FeedScan()
     var consumers = ConsumerScan()
-    var stalls: StallTracker
     private(set) lazy var largeResponses = LargeResponses(self)
 
-    /// Begins to serve from a replica that has read its log.
-    ///
-    /// - Parameter entries: those that it has read after its snapshot.
-    public init(_ setup: ServiceSetup, node: ReplicaNode, entries: [Entry], clusterID: UInt64, isInitialMember: Bool) {
+    init(
+        serving types: [any Service.Type], _ setup: ServiceSetup, node: ReplicaNode, entries: [Entry],
+        clusterID: UInt64, isInitialMember: Bool
+    ) {
+        serviceTypes = types
         (settings, loop, log, memory) = (setup.settings, setup.loop, setup.log, setup.memory)
         (tokenIssuer, responseBytesMax, requestTimeout) = (
             setup.tokenIssuer, setup.responseBytesMax, setup.requestTimeout
@@ -84,7 +86,6 @@ public final class ServiceHost {
             bytesMax: min(32 << 20, setup.memory.parts.clients) + 2 * setup.settings.requestBytesMax)
         quota = StoreQuota(bytesMax: setup.settings.quotaBytes)
         autoCompaction = AutoCompaction(setup.settings.autoCompaction)
-        stalls = StallTracker(after: setup.settings.stuckAfterMilliseconds)
         readFlags()
         measureRoom()
         unmetAtLastTurn = condition.unmet

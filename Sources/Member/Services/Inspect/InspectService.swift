@@ -7,13 +7,18 @@ internal import Protobuf
 internal import Raft
 internal import Reactor
 internal import Replica
+internal import ServerConfiguration
 
 /// holdfast.v1.Inspect: what the web page and `holdfast top` show. It reads only this member's state, so it works without a leader,
 /// unless the request is linearizable.
 final class InspectService: Service {
     private unowned let member: ServiceHost
+    private(set) var tracker: StallTracker
 
-    init(_ member: ServiceHost) { self.member = member }
+    init(_ member: ServiceHost) {
+        self.member = member
+        tracker = StallTracker(after: member.settings.stuckAfterMilliseconds)
+    }
 
     var routes: [Route] {
         [
@@ -60,7 +65,7 @@ final class InspectService: Service {
 
     @_optimize(none)
     private func overview(_ request: InspectRequest, _ call: Call) throws(RequestError) -> ClusterOverview {
-        let (deadlocks, stalls) = (member.deadlocks, member.stalls.stalls)
+        let (deadlocks, stalls) = (member.deadlocks, tracker.stalls)
         let work =
             deadlocks.isEmpty && stalls.isEmpty
             ? [] : try listings(for: call).findings(of: deadlocks, stalls, unixNanoseconds: Clocks.realtime())
@@ -101,6 +106,6 @@ final class InspectService: Service {
     func everySecond() {
         // A mirror keeps its copy outside this state, so it finds no stalls.
         let (state, now) = (member.node.state, member.node.clusterTime(at: member.loop.now))
-        member.stalls.advance(on: state, at: now)
+        tracker.advance(on: state, at: now)
     }
 }

@@ -163,7 +163,8 @@ extension Listings {
 extension ServiceHost {
     /// The deadlocks, and the stalls that are warnings, without texts: metrics only count them.
     public var stuckWork: [Finding] {
-        (deadlocks.map { _ in Deadlock.kind } + stalls.stalls.filter(\.isWarning).map(\.kind)).map { kind in
+        let stalls = services.find(InspectService.self).tracker.stalls
+        return (deadlocks.map { _ in Deadlock.kind } + stalls.filter(\.isWarning).map(\.kind)).map { kind in
             var finding = Finding(.warning, "")
             finding.kind = kind
             return finding

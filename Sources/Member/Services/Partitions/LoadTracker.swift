@@ -161,6 +161,8 @@ final class LoadTracker {
 extension ServiceHost {
     /// Takes a report of load that a peer has passed on with ``MemberFacts/sendToPeers(loadReport:)``.
     public func take(loadReport bytes: UnsafeRawBufferPointer) {
-        if let request = try? ReportLoadsRequest(decoding: bytes) { services.partitions.loads.take(request) }
+        if let request = try? ReportLoadsRequest(decoding: bytes) {
+            services.find(PartitionsService.self).loads.take(request)
+        }
     }
 }

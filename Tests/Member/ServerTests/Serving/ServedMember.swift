@@ -120,7 +120,8 @@ final class ServedMember {
     /// Checks passwords at normal priority. On a busy machine the usual thread gets a ninth of the processor time of others.
     func raisePasswordPriority() throws {
         _ = try ask { member in
-            member.host.services.auth.passwordThread = try? WorkerThread(name: "passwords", for: member.loop)
+            member.host.services.find(AuthService.self).passwordThread = try? WorkerThread(
+                name: "passwords", for: member.loop)
             return true
         }
     }
@@ -129,7 +130,7 @@ final class ServedMember {
     func keepLoginFailures() throws {
         _ = try ask { member in
             let host = SocketAddress.loopback(port: 0).origin
-            member.host.services.auth.failures.note(host, now: member.loop.now + Duration.forever)
+            member.host.services.find(AuthService.self).failures.note(host, now: member.loop.now + Duration.forever)
             return true
         }
     }
@@ -137,10 +138,10 @@ final class ServedMember {
     func watchStreamCount() throws -> Int { try ask { $0.host.services.watch.watchers.streamCount } }
 
     /// The number of calls that wait for locks and elections.
-    func lockCallCount() throws -> Int { try ask { $0.host.services.etcdLocks.waiters.count } }
+    func lockCallCount() throws -> Int { try ask { $0.host.services.find(EtcdLocksService.self).waiters.count } }
 
     func subscriptionCount() throws -> Int {
-        try ask { ServiceTable.find(TopicsService.self, in: $0.host.services.all).subscriptions.ordered.count }
+        try ask { $0.host.waiting.ordered.count { $0.kind == .subscription } }
     }
 
     /// Pending output for HTTP/1.1 clients.

@@ -9,7 +9,20 @@ internal import Replica
 internal import ServerConfiguration
 
 /// Auth tokens: who sent a call, and calls whose tokens this member does not know yet.
-extension AuthService {
+final class Logins {
+    unowned let member: ServiceHost
+    private let tokens: TokenIssuer
+    private var checkedTokens = CheckedTokens()
+    /// Tokens whose validity is being extended through the log.
+    private var extending: Set<SHA256Digest> = []
+    /// Users whose new certificates are being recorded in the Raft log.
+    var noting: Set<UserName> = []
+
+    init(_ member: ServiceHost) {
+        self.member = member
+        tokens = member.tokenIssuer
+    }
+
     /// The user of the call's token, or else of the client's certificate; nil if the call has neither. An invalid token is rejected.
     func principal(of call: Call) throws(RequestError) -> Principal? {
         try principal(token: call.token, certificate: call.certificate)
