@@ -137,6 +137,7 @@ let api = inFolder(
         module("EtcdAPI", ["CoreMessages", "Protobuf"]).unoptimised,
         module("HoldfastAPI", ["Bytes", "EtcdAPI", "Protobuf"], exclude: ["Protos"]).unoptimised,
         module("JSONAPI", ["EtcdAPI", "JSON", "Protobuf", "Bytes", "HoldfastAPI"]),
+        program("APIGenerator", []).unoptimised,
     ])
 
 let core = inFolder(
@@ -416,6 +417,7 @@ let apiTests = inFolder(
     [
         tests("EtcdAPITests", ["EtcdAPI", "Protobuf", "HoldfastAPI", "ManualTestKit"], exclude: ["Golden"]),
         tests("JSONAPITests", ["JSONAPI", "EtcdAPI", "JSON", "Protobuf", "HoldfastAPI"]),
+        tests("APIGeneratorTests", ["APIGenerator"]),
     ])
 
 let coreTests = inFolder(

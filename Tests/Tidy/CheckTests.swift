@@ -184,6 +184,10 @@ import Testing
         expectEqual(SizeCheck.violations(in: short), [])
         let test = Repository(sample: ["Tests/Core/RaftTests/A.swift": String(repeating: "\n", count: 900)])
         expectEqual(SizeCheck.violations(in: test), [])
+        for (module, count) in [("API/EtcdAPI", 0), ("Core/Raft", 1)] {
+            let files = ["Sources/\(module)/Generated/A.swift": String(repeating: "\n", count: 501)]
+            expectEqual(SizeCheck.violations(in: Repository(sample: files)).count, count)
+        }
     }
 
     // MARK: References

@@ -123,6 +123,11 @@ import Testing
         expectTrue(RangeRequest.SortTarget.value.isDefined)
     }
 
+    @Test(arguments: ["etcdserverpb.ResponseHeader", "holdfast.v1.Header"])
+    func `members write the cursor where the definitions declare it`(header: String) {
+        expectEqual(APISchema.message(header)?.fields.first { $0.name == "cursor" }?.number, CursorFields.headerField)
+    }
+
     @Test("of two queries in one request of reflection only the last one stays")
     func secondQuery() throws {
         // list_services with an argument, then file_by_filename.

@@ -30,7 +30,6 @@ import Testing
 
     @Test("besides our own there are the 53 methods of eleven services, and eight of them stream")
     func counts() {
-        // Holdfast's own methods are compared with the file that describes them.
         let methods = AnyMethod.all.filter { $0.package != "holdfast.v1" }
         expectEqual(methods.count, 53)
         expectEqual(Set(methods.map(\.service)).count, 11)

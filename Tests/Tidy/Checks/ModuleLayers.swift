@@ -40,6 +40,7 @@ enum ModuleLayers {
         "CoreMessages": ["Protobuf", "Bytes"],
         "EtcdAPI": ["CoreMessages", "Protobuf", "Bytes"],
         "HoldfastAPI": ["EtcdAPI", "Protobuf", "Bytes"],
+        "APIGenerator": [],
         "EtcdFiles": ["Coordination", "MVCC", "EtcdAPI", "Protobuf", "Bytes"],
         "JSON": ["Bytes"],
         "JSONAPI": ["EtcdAPI", "HoldfastAPI", "JSON", "Protobuf", "Bytes"],

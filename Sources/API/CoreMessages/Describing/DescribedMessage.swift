@@ -2,7 +2,7 @@ public import Protobuf
 
 /// A message that is defined by one table of fields. The table decodes it, encodes it, and provides its description for `APISchema`.
 ///
-/// A little slower than hand-written code, which only the most frequent messages have.
+/// A little slower than an unrolled decoder and encoder, which only the most frequent messages have.
 public protocol DescribedMessage: ProtobufMessage {
     /// The full name, `package.Message`.
     static var name: String { get }
@@ -21,12 +21,5 @@ extension DescribedMessage {
         withUnsafePointer(to: self) { Self.fields.codecs.encode($0, to: &bytes) }
     }
 
-    package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.descriptions.map(\.descriptor)) }
-
-    /// Appends the descriptors of this message and of all that it contains, unless they are listed already.
-    package static func collectDescriptors(in descriptors: inout [MessageDescriptor]) {
-        guard !descriptors.contains(where: { $0.name == name }) else { return }
-        descriptors.append(descriptor)
-        for (_, part) in fields.descriptions { part?.collectDescriptors(in: &descriptors) }
-    }
+    package static var descriptor: MessageDescriptor { MessageDescriptor(name, fields.descriptors) }
 }

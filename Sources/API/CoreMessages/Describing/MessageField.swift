@@ -7,18 +7,16 @@ public struct MessageField<Message: ProtobufMessage>: Sendable {
 
     let descriptor: FieldDescriptor
     let codec: FieldCodec
-    /// The type of a field that is a described message.
-    let part: (any DescribedMessage.Type)?
 
     /// `read` and `write` get the address of the property.
     private init<Value>(
-        _ descriptor: FieldDescriptor, _ path: Path<Value>, part: (any DescribedMessage.Type)? = nil,
+        _ descriptor: FieldDescriptor, _ path: Path<Value>,
         read: @escaping FieldCodec.Read, write: @escaping FieldCodec.Write
     ) {
         guard let offset = MemoryLayout<Message>.offset(of: path) else {
             unreachable("the value of each field is a stored property")
         }
-        (self.descriptor, self.part) = (descriptor, part)
+        self.descriptor = descriptor
         codec = FieldCodec(number: descriptor.number, offset: offset, read: read, write: write)
     }
 }
@@ -119,7 +117,7 @@ extension MessageField {
     }
 
     package static func message<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<Part?>) -> Self {
-        Self(.message(number, name, Part.name), path, part: Part.self) { value, reader throws(ProtobufError) in
+        Self(.message(number, name, Part.name), path) { value, reader throws(ProtobufError) in
             try reader.read(into: &value.assumingMemoryBound(to: Part?.self).pointee)
         } write: {
             $1.appendField(number, $0.assumingMemoryBound(to: Part?.self).pointee)
@@ -127,7 +125,7 @@ extension MessageField {
     }
 
     package static func messages<Part: DescribedMessage>(_ number: Int, _ name: String, _ path: Path<[Part]>) -> Self {
-        Self(.message(number, name, Part.name, repeated: true), path, part: Part.self) {
+        Self(.message(number, name, Part.name, repeated: true), path) {
             value, reader throws(ProtobufError) in
             try reader.append(to: &value.assumingMemoryBound(to: [Part].self).pointee)
         } write: {

@@ -2,11 +2,11 @@ public import Protobuf
 
 /// The table of a ``DescribedMessage``.
 public struct MessageFields<Message: ProtobufMessage>: ExpressibleByArrayLiteral, Sendable {
-    let descriptions: [(descriptor: FieldDescriptor, part: (any DescribedMessage.Type)?)]
+    let descriptors: [FieldDescriptor]
     let codecs: [FieldCodec]
 
     public init(arrayLiteral fields: MessageField<Message>...) {
-        descriptions = fields.map { ($0.descriptor, $0.part) }
+        descriptors = fields.map(\.descriptor)
         codecs = fields.map(\.codec)
     }
 }

@@ -1,6 +1,8 @@
 public import Protobuf
 
 /// The member that responded, and its store revision and Raft term at that time.
+///
+/// It is written by hand, because every response has it, and its encoder appends all four fields in one step.
 public struct ResponseHeader: ProtobufMessage {
     public var clusterID: UInt64 = 0
     public var memberID: UInt64 = 0

@@ -2,7 +2,7 @@ public import Protobuf
 
 /// One row of the table of methods: everything that members, clients, tests and documents need to know about a method.
 ///
-/// Each row is a static property of ``AnyMethod``, beside the messages of its service. No column has a default.
+/// Each row is a static property of ``AnyMethod``, generated from the option `row` of its method. No column has a default.
 public final class Method<Request: ProtobufMessage, Response: ProtobufMessage>: AnyMethod, @unchecked Sendable {
     /// - Parameter path: the path on the wire, `/package.Service/Method`.
     package init(

@@ -70,15 +70,3 @@ public struct Reflection: Sendable {
         .failure(code: 5, message: "not found: \(name.prefix(128))")
     }
 }
-
-/// grpc.reflection, in both of its versions.
-extension AnyMethod {
-    static let ofReflection: [AnyMethod] = [.reflection, .reflectionAlpha]
-
-    public static let reflection = Method<ServerReflectionRequest, ServerReflectionResponse>(
-        "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", .bidirectional, json: .none, page: .none,
-        access: .everybody, effect: .read, needs: .voter)
-    public static let reflectionAlpha = Method<ServerReflectionRequest, ServerReflectionResponse>(
-        "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", .bidirectional, json: .none, page: .none,
-        access: .everybody, effect: .read, needs: .voter)
-}
