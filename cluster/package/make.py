@@ -17,6 +17,7 @@ from files import PackageError, Tree, compress, run, unicode_licence
 
 DEBIAN = Path(__file__).parent / "debian"
 CLIENT = Path(__file__).parents[2] / "Sources/Client/Python"
+PROTO = Path(__file__).parents[2] / "Sources/API/HoldfastAPI/Protos/holdfast/v1/holdfast.proto"
 
 
 def add_holdfast(tree, prefix, program, page, zsh_directory, fish_directory):
@@ -25,6 +26,7 @@ def add_holdfast(tree, prefix, program, page, zsh_directory, fish_directory):
     tree.file(f"{prefix}/share/holdfast/unicode-licence", unicode_licence())
     for name in ["alerts.yml", "dashboard.json"]:
         tree.file(f"{prefix}/share/holdfast/monitoring/{name}", (DEBIAN.parent.parent / "monitoring" / name).read_bytes())
+    tree.file(f"{prefix}/share/holdfast/protos/holdfast/v1/holdfast.proto", PROTO.read_bytes())
     tree.file(f"{prefix}/share/bash-completion/completions/holdfast", run(program, "completion", "bash"))
     tree.file(f"{prefix}/share/zsh/{zsh_directory}/_holdfast", run(program, "completion", "zsh"))
     tree.file(f"{prefix}/share/fish/{fish_directory}/holdfast.fish", run(program, "completion", "fish"))

@@ -21,7 +21,7 @@ def run_go(code, folder):
     environment = {**os.environ, **go_environment(), "GOPATH": f"{folder}:{GO_PACKAGES}"}
     module = f"{folder}/src/example"
     os.makedirs(f"{module}/holdfastpb")
-    output("protoc", "-I", ROOT / "Sources/HoldfastAPI/Protos/holdfast/v1", f"--go_out=plugins=grpc,import_path=holdfastpb:{module}/holdfastpb", "holdfast.proto")
+    output("protoc", "-I", ROOT / "Sources/API/HoldfastAPI/Protos/holdfast/v1", f"--go_out=plugins=grpc,import_path=holdfastpb:{module}/holdfastpb", "holdfast.proto")
     with open(f"{module}/main.go", "w", encoding="utf-8") as file:
         file.write(code)
     return output("go", "run", "main.go", env=environment, cwd=module)

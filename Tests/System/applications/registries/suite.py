@@ -16,7 +16,8 @@ os.environ["PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION"] = "python"
 
 
 def check(lab: Lab, script: str) -> None:
-    run("protoc", "-I", ROOT / "Sources/HoldfastAPI/Protos", f"--python_out={lab.folder}", "holdfast/v1/holdfast.proto")
+    protos = ROOT / "Sources/API/HoldfastAPI/Protos"
+    run("protoc", "-I", protos, f"--python_out={lab.folder}", "holdfast/v1/holdfast.proto")
     # The scripts import the generated module, so they are imported only now.
     sys.path.insert(0, str(lab.folder))
     cluster = importlib.import_module("kit").Caller(lab.cluster(3).start())

@@ -282,7 +282,7 @@ PROTOCOLS = [
     Step("differ only in their percent-encoding", """
          put() { post /v3/kv/put "$1" -H "Grpc-Metadata-Holdfast-Request-Id: u/$2;expires=86400000"; }
          put '{"key": "YQ=="}' a/b; put '{"key": "Yg=="}' a%{+25+}2Fb""", "OPID_MISMATCH"),
-    Step("finds `holdfast.proto`", "ls $SOURCES/[-EtcdAPI-]{+HoldfastAPI+}/Protos/holdfast/v1/holdfast.proto",
+    Step("finds `holdfast.proto`", "ls $SOURCES/[-EtcdAPI-]{+API/HoldfastAPI+}/Protos/holdfast/v1/holdfast.proto",
          "No such file"),
 ]
 

@@ -4,6 +4,7 @@ UPGRADE = "System/operations/upgrade.py"
 
 # The file below Tests, and the text with which the test begins.
 IN_OTHER_TESTS = {
+    "below `Sources/HoldfastAPI`": ("System/applications/registries/suite.py", "def test_manual_clients("),
     "runs 0.2.0 or older": (UPGRADE, "def test_older_peer_gets_a_message("),
     "runs 0.3.0 below feature level 6": (UPGRADE, "def test_unfinished_upgrade_to_681333c0("),
     "a Helm release": ("System/packaging/helm/run", '*"set insecure=true"*'),
