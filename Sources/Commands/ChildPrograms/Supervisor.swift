@@ -118,7 +118,7 @@ package struct Supervisor: Sendable {
     private func waitForShortage() async throws -> HoldfastError {
         while true {
             let late = try await wait(untilLeft: margin)
-            guard let session, let pause = session.pauseText(lateBy: late) else {
+            guard let session, let pause = session.renewed.pauseText(lateBy: late) else {
                 return Self.shortage(session?.rejectionText)
             }
             // The same pause has delayed the renewal of the session, which may still arrive in time.

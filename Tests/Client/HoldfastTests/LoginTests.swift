@@ -14,7 +14,9 @@ import Testing
 
     @Test func `calls that are repeated during a new login still carry a token, but the login does not`() {
         var login = Login()
-        let call = PendingCall(.init(number: 1), CallRequest(method: .kvPut, message: [], timeout: .seconds(1))) { _ in
+        let call = PendingCall(
+            .init(number: 1), CallRequest(method: .kvPut, message: [], timeout: .seconds(1), grants: .none)
+        ) { _ in
         }
         var response = AuthenticateResponse()
         response.token = "old"

@@ -11,7 +11,9 @@ import Testing
     private var allocator = RequestIDAllocator()
 
     private static func write() -> PendingCall {
-        PendingCall(.init(number: 1), CallRequest(method: .kvPut, message: [], timeout: .seconds(1))) { _ in }
+        PendingCall(.init(number: 1), CallRequest(method: .kvPut, message: [], timeout: .seconds(1), grants: .none)) {
+            _ in
+        }
     }
 
     /// Gets this client ID, and returns the request ID of its first write.

@@ -24,7 +24,7 @@ import Testing
             "classes": Markdown.table(["Class", "Meaning, and what to do"], classes),
             "names": Markdown.table(["Name", "gRPC and HTTP status", "Meaning"], names),
             "etcd": Markdown.table(["Text", "gRPC and HTTP status", "Class"], etcd),
-            "exit codes": Markdown.table(["Code", "Meaning"], HelpText.exitCodes.map { [$0, $1] }),
+            "exit codes": Markdown.table(["Code", "Meaning"], HelpTopic.exitCodes.map { [$0, $1] }),
         ])
     }
 

@@ -28,7 +28,8 @@ extension HoldfastClient {
     package func changeRepeatably<Request, Response>(
         _ method: Method<Request, Response>, _ message: Request
     ) async throws(HoldfastError) -> Response {
-        var request = CallRequest(method: method, message: message.encoded(), timeout: configuration.requestTimeout)
+        var request = CallRequest(
+            method: method, message: message.encoded(), timeout: configuration.requestTimeout, grants: .current)
         (request.isFenced, request.takesID) = (true, false)
         return try decode(try await send(request))
     }
@@ -61,7 +62,7 @@ extension HoldfastClient {
         _ receive: ([UInt8]) throws -> Void
     ) async throws {
         let time = try await runtime.awaitRun(within: timeout ?? configuration.requestTimeout)
-        var request = CallRequest(method: .snapshot, message: [], timeout: time)
+        var request = CallRequest(method: .snapshot, message: [], timeout: time, grants: .current)
         if ignoresAlarm { request.fields.append(("holdfast-ignore-alarm", "1")) }
         if isRescue { request.fields.append(("holdfast-rescue", "1")) }
         let (ticket, inbox) = runtime.open(request)

@@ -19,6 +19,9 @@ internal import Protobuf
 /// *Cancelling* the task ends a request immediately. A write that was already sent may still be applied:
 /// its outcome is then ``HoldfastError/Outcome/unknown``.
 public struct HoldfastClient: Sendable {
+    public typealias Configuration = ClientConfiguration
+    public typealias Hooks = ClientHooks
+
     let runtime: ClientRuntime
 
     public var configuration: Configuration { runtime.configuration }
@@ -112,7 +115,7 @@ extension HoldfastClient {
     ) async throws(HoldfastError) -> Response {
         var request = CallRequest(
             method: method, message: addingPrefix(to: message).encoded(),
-            timeout: timeout ?? configuration.requestTimeout)
+            timeout: timeout ?? configuration.requestTimeout, grants: .current)
         request.minRevision = minRevision
         request.attemptFor = attemptFor
         request.fields = fields
@@ -146,13 +149,12 @@ extension HoldfastClient {
         let guarded = id == nil ? grants.transaction(guarding: message) : nil
         var request = CallRequest(
             method: guarded == nil ? method : .kvTxn, message: guarded?.encoded() ?? message.encoded(),
-            timeout: timeout ?? max(configuration.requestTimeout, Self.recordsWork ? grants.remaining : .zero))
+            timeout: timeout ?? max(configuration.requestTimeout, Self.recordsWork ? grants.remaining : .zero),
+            grants: CallGrants(guarded == nil ? grants.addingItemTokens() : grants))
         (request.isWrite, request.isFenced) = (true, true)
         request.takesID = takesID && !isIdempotent && method.effect == .conditionalWrite
         request.isRepeatable = isIdempotent
         (request.fields, request.attemptFor) = (fields, attemptFor)
-        request.grants = grants
-        if guarded == nil { request.grants = grants.addingItemTokens() }
         var response: CallResponse
         do throws(HoldfastError) {
             response = try await send(request, id: id, isFinal: isFinal, first: first)

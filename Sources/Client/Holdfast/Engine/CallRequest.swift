@@ -29,9 +29,28 @@ struct CallRequest: Sendable {
     var cursor: String?
     /// Additional request metadata.
     var fields: [(name: String, value: String)] = []
-    var grants = FencingContext.current
+    var grants: CallGrants
     /// Nil outside the simulation.
     var faults: (any CallFaults)?
+
+    init(method: AnyMethod, message: [UInt8], timeout: Duration, grants: CallGrants) {
+        self.method = method
+        self.message = message
+        self.timeout = timeout
+        self.grants = grants
+    }
+}
+
+/// What a call depends on.
+struct CallGrants: Sendable {
+    /// For the client's own calls, and for those that clean up.
+    static let none = CallGrants(sessions: [], tokens: [])
+
+    /// The call is sent only while all of them are valid.
+    let sessions: [SessionClock]
+    let tokens: [FencingToken]
+
+    var isAlive: Bool { sessions.allSatisfy(\.isAlive) }
 }
 
 /// The result of a call that succeeded.

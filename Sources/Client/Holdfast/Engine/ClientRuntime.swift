@@ -18,7 +18,7 @@ final class ClientRuntime: Sendable {
         case ended(HoldfastError?)
     }
 
-    let configuration: HoldfastClient.Configuration
+    let configuration: ClientConfiguration
     private let state = Mutex(State.unstarted([], waiting: [:]))
     /// The simulation in which the client was created, if any.
     private let simulation = CurrentSimulation.system
@@ -33,7 +33,7 @@ final class ClientRuntime: Sendable {
     let knowsTokens = Atomic(false)
     let spareWatches = SpareWatches()
 
-    init(_ configuration: HoldfastClient.Configuration) { self.configuration = configuration }
+    init(_ configuration: ClientConfiguration) { self.configuration = configuration }
 
     var lastSeen: Revision { Revision(seen.load(ordering: .acquiring)) }
 

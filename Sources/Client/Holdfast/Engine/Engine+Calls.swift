@@ -248,10 +248,10 @@ extension Engine {
 
     // MARK: Login
 
-    private func logIn(_ user: HoldfastClient.Configuration.User) {
+    private func logIn(_ user: ClientConfiguration.User) {
         let message = AuthenticateRequest(name: user.name, password: user.password).encoded()
         let request = CallRequest(
-            method: .authenticate, message: message, timeout: configuration.requestTimeout, grants: FencingContext())
+            method: .authenticate, message: message, timeout: configuration.requestTimeout, grants: .none)
         _ = beginOwn(request) { [unowned self] result in
             let waiting = login.responded(result)
             // Probe again: with authentication enabled, a member reports the leader only to a client that has logged
@@ -271,8 +271,7 @@ extension Engine {
         case .mustOpen:
             let request = CallRequest(
                 method: .operationsOpen, message: OpenRequest().encoded(), timeout: configuration.requestTimeout,
-                isRepeatable: true,
-                grants: FencingContext())
+                grants: .none)
             let open = { [unowned self] in _ = beginOwn(request) { [unowned self] in opened($0) } }
             guard call.evictions > 1 else { return open() }
             // Back off: clients that immediately requested new client IDs would evict each other before any write

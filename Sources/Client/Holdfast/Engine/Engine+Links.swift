@@ -53,7 +53,7 @@ extension Engine {
                 guard addresses.has(link, of: endpoint) else { return connection.close() }
                 let channel = Channel(
                     connection,
-                    authority: HoldfastClient.Configuration.socketPath(of: text) == nil ? text : "localhost",
+                    authority: ClientConfiguration.socketPath(of: text) == nil ? text : "localhost",
                     isSecure: tls != nil, to: link, of: self)
                 channel.isCandidate = isCandidate
                 if isCandidate { retired.append(channel) } else { channels[link.index] = channel }

@@ -119,7 +119,7 @@ extension Engine {
 
 extension Destination {
     init?(endpoint: String) {
-        guard let path = HoldfastClient.Configuration.socketPath(of: endpoint) else {
+        guard let path = ClientConfiguration.socketPath(of: endpoint) else {
             self.init(endpoint)
             return
         }

@@ -13,7 +13,7 @@ internal import TLS
 /// ``CallRouter`` decides what to do, and the engine does it.
 final class Engine {
     let loop: EventLoop
-    let configuration: HoldfastClient.Configuration
+    let configuration: ClientConfiguration
     /// Nil if no endpoint uses TLS.
     let tls: TLSContext?
     var router: CallRouter
@@ -49,7 +49,7 @@ final class Engine {
     /// The number of the last call that the engine made for itself. These numbers are far above those of all other calls.
     var lastOwnTicket: UInt64 = 1 << 62
 
-    init(_ loop: EventLoop, _ configuration: HoldfastClient.Configuration) throws(HoldfastError) {
+    init(_ loop: EventLoop, _ configuration: ClientConfiguration) throws(HoldfastError) {
         self.loop = loop
         self.configuration = configuration
         do throws(TLSError) {
@@ -75,7 +75,7 @@ final class Engine {
     // MARK: Leases
 
     /// Renews a session's lease until that ends.
-    func keep(_ session: Session) { keepers[session.lease] = LeaseKeeper(session, on: self) }
+    func keep(_ session: RenewedSession) { keepers[session.lease] = LeaseKeeper(session, on: self) }
 
     func giveBack(_ lease: LeaseID) { keepers[lease]?.stop() }
 
@@ -86,9 +86,11 @@ final class Engine {
     /// Revokes the lease of a lost session as soon as the cluster responds. No lease expires during an outage, so its
     /// locks would otherwise stay for most of a TTL afterwards.
     func revoke(_ lease: LeaseID, _ backoff: Backoff = Backoff(from: .milliseconds(200))) {
-        let request = CallRequest(
+        var request = CallRequest(
             method: .leaseRevoke, message: LeaseRevokeRequest(id: lease.number).encoded(), timeout: .seconds(3_600),
-            isWrite: true, takesID: false, grants: FencingContext())
+            grants: .none)
+        request.isWrite = true
+        request.takesID = false
         _ = beginOwn(request) { [weak self] result in
             // Retry after a temporary error, such as a full disk.
             guard case .failure(let error) = result, error.isPassing else { return }
@@ -155,8 +157,8 @@ final class Engine {
         var message = CloseRequest()
         message.client = client
         let request = CallRequest(
-            method: .operationsClose, message: message.encoded(), timeout: Self.closeTimeout, isRepeatable: true,
-            grants: FencingContext())
+            method: .operationsClose, message: message.encoded(), timeout: Self.closeTimeout,
+            grants: .none)
         _ = beginOwn(request) { [unowned self] _ in loop.stop() }
         // Limit the wait here, because a new login would have the timeout of ordinary requests.
         loop.schedule(after: Self.closeTimeout) { [unowned self] in loop.stop() }

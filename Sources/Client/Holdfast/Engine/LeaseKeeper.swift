@@ -12,7 +12,7 @@ internal import Reactor
 final class LeaseKeeper {
     private unowned let engine: Engine
     /// The latest session of the lease.
-    private var session: Session
+    private var session: RenewedSession
     private var isSuspended: Bool
     private var timer: TimerID?
     private var limit: TimerID?
@@ -24,7 +24,7 @@ final class LeaseKeeper {
     /// When this thread should run next at the latest, on the clock of sessions.
     private var dueAt: UInt64 = 0
 
-    init(_ session: Session, on engine: Engine) {
+    init(_ session: RenewedSession, on engine: Engine) {
         self.engine = engine
         (self.session, isSuspended) = (session, !session.clock.isAlive)
         if session.remaining > session.timeToLive / 2 { waitForNextRenewal() } else { wait(.zero) }
@@ -78,8 +78,8 @@ final class LeaseKeeper {
     private func send(attemptFor time: Duration, prefersLeader: Bool = false) {
         let message = LeaseKeepAliveRequest(id: session.lease.number).encoded()
         var request = CallRequest(
-            method: .leaseKeepAlive, message: message, timeout: timeLeft, attemptFor: time,
-            grants: FencingContext())
+            method: .leaseKeepAlive, message: message, timeout: timeLeft, grants: .none)
+        request.attemptFor = time
         request.prefersLeader = prefersLeader
         callCount += 1
         let number = callCount
@@ -131,7 +131,7 @@ final class LeaseKeeper {
             isSuspended = next?.remaining ?? .zero <= session.timeToLive / 2
         }
         session.state.renewed(resuming: isSuspended ? nil : next)
-        session = session.latest
+        session.clock = session.state.clock
         if isSuspended { wait(.zero) } else { waitForNextRenewal() }
     }
 

@@ -120,7 +120,7 @@ final class ResumingStream<Course: StreamProgress>: Sendable {
 
     private func open(within time: Duration) {
         let message = state.withLock { $0.course.begin().encoded() }
-        var request = CallRequest(method: method, message: message, timeout: time)
+        var request = CallRequest(method: method, message: message, timeout: time, grants: .current)
         // Makes a member without a leader end the stream, instead of sending nothing.
         request.fields = [("hasleader", "true")] + fields
         (request.sendsMore, request.cursor) = (Course.sendsMore, cursor.field)

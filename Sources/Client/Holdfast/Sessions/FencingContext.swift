@@ -176,3 +176,10 @@ extension HoldfastClient {
         return true
     }
 }
+
+extension CallGrants {
+    /// Those of the running task.
+    static var current: CallGrants { CallGrants(FencingContext.current) }
+
+    init(_ context: FencingContext) { self.init(sessions: context.sessions, tokens: context.tokens) }
+}

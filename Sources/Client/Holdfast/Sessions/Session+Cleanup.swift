@@ -200,7 +200,7 @@ extension Session {
         var query = OutcomeRequest()
         query.id = id.text
         let request = CallRequest(
-            method: .operationsOutcome, message: query.encoded(), timeout: time ?? cleanupTime, grants: FencingContext()
+            method: .operationsOutcome, message: query.encoded(), timeout: time ?? cleanupTime, grants: .none
         )
         do throws(HoldfastError) {
             let message = try await client.runtime.perform(request, isFinal: true).message

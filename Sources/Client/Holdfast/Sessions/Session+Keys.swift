@@ -71,7 +71,7 @@ extension Session {
     func readInCleanup(_ key: Key) async throws(HoldfastError) -> KeyValue? {
         let request = CallRequest(
             method: .kvRange, message: RangeRequest(key: client.absolute(key).bytes).encoded(), timeout: cleanupTime,
-            grants: FencingContext())
+            grants: .none)
         let response: RangeResponse = try client.decode(await client.runtime.perform(request, isFinal: true))
         return response.kvs.first.map(KeyValue.init)
     }

@@ -82,7 +82,9 @@ extension Session {
             attoseconds > 0 ? [("holdfast-lease-ttl-milliseconds", "\(timeToLive.nanoseconds / 1_000_000)")] : []
         var request = CallRequest(
             method: .leaseGrant, message: message.encoded(), timeout: client.configuration.requestTimeout,
-            isWrite: true, isRepeatable: false)
+            grants: .current)
+        request.isWrite = true
+        request.isRepeatable = false
         request.fields = fields
         do throws(HoldfastError) {
             _ = try await client.performAtRate(request) { [self] response, engine in
@@ -99,7 +101,7 @@ extension Session {
     /// Call this on the client's thread, because the task may have to wait for a thread for longer than the TTL.
     func beginRenewals(after grant: CallResponse, granted: Duration, on engine: Engine) {
         clock.begin(sentAt: grant.sentAt, timeToLive: min(timeToLive, granted))
-        engine.keep(self)
+        engine.keep(renewed)
     }
 
     /// The current session of this lease, or the last one if none is valid.

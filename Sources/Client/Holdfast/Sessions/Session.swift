@@ -45,11 +45,8 @@ public struct Session: Sendable {
     /// The explanation for an error message, if the cluster responds but rejects the renewals.
     package var rejectionText: String? { clock.rejection.map { "the cluster does not renew the lease: \($0)" } }
 
-    /// The explanation for an error message, if code runs this much later than it should have. Nil for a normal delay.
-    package func pauseText(lateBy time: Duration) -> String? {
-        guard time > max(timeToLive / 20, .milliseconds(200)) else { return nil }
-        let tenths = time.wholeMilliseconds / 100
-        return "this process was paused for at least \(tenths / 10).\(tenths % 10) s"
+    package var renewed: RenewedSession {
+        RenewedSession(lease: lease, timeToLive: timeToLive, state: state, clock: clock)
     }
 
     var withoutPrefix: Session {

@@ -33,7 +33,7 @@ extension HoldfastClient {
             withPrevious: withPrevious
         )
         let reader = WatchReader(client, course, fields: fields, isSpare: isSpare)
-        let number = isSpare ? try runtime.spareWatches.add(reader) : nil
+        let number = isSpare ? try runtime.spareWatches.add { reader.stream.end(with: $0) } : nil
         defer {
             if let number { runtime.spareWatches.remove(number) }
             reader.end()

@@ -4,8 +4,10 @@ internal import Synchronization
 ///
 /// If a quota rejects a watch that the client needs, these are closed to make room for it.
 final class SpareWatches: Sendable {
+    typealias End = @Sendable (HoldfastError) -> Void
+
     private struct State {
-        var open: [UInt64: WatchReader] = [:]
+        var open: [UInt64: End] = [:]
         var lastNumber: UInt64 = 0
         var rejection: (error: HoldfastError, time: HoldfastClock.Instant)?
     }
@@ -16,13 +18,13 @@ final class SpareWatches: Sendable {
     private let state = Mutex(State())
 
     /// Returns a number for ``remove(_:)``. Fails with the error of the quota if that has rejected a watch recently.
-    func add(_ reader: WatchReader) throws(HoldfastError) -> UInt64 {
+    func add(_ end: @escaping End) throws(HoldfastError) -> UInt64 {
         let added: Result<UInt64, HoldfastError> = state.withLock { state in
             if let rejection = state.rejection, HoldfastClock().now < rejection.time + Self.pollingTime {
                 return .failure(rejection.error)
             }
             state.lastNumber += 1
-            state.open[state.lastNumber] = reader
+            state.open[state.lastNumber] = end
             return .success(state.lastNumber)
         }
         return try added.get()
@@ -36,6 +38,6 @@ final class SpareWatches: Sendable {
             state.rejection = (error, HoldfastClock().now)
             return state.open
         }
-        for (_, reader) in open.sorted(by: { $0.key < $1.key }) { reader.stream.end(with: error) }
+        for (_, end) in open.sorted(by: { $0.key < $1.key }) { end(error) }
     }
 }

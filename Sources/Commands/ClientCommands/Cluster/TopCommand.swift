@@ -77,14 +77,10 @@ struct TopCommand: ClientCommand {
         )
         for event in overview.events.suffix(eventsShown).reversed() {
             lines.add(
-                "\(age(of: event.unixMilliseconds / 1_000, at: overview.unixSeconds)) ago: \(VisibleText.cell(event.text))"
+                "\(DurationText.age(of: event.unixMilliseconds / 1_000, at: overview.unixSeconds)) ago: \(VisibleText.cell(event.text))"
             )
         }
         return lines
-    }
-
-    static func age(of unixSeconds: UInt64, at now: UInt64) -> String {
-        DurationText.go(.seconds(min(now - min(unixSeconds, now), UInt64(UInt32.max))))
     }
 
     private static func chart(_ values: [UInt64]) -> String {

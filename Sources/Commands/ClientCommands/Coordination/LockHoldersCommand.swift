@@ -28,7 +28,8 @@ struct LockHoldersCommand: ClientCommand {
         let rows = entries.map { entry in
             let since = entry.listed.sinceUnixSeconds
             return [
-                state(of: entry), since == 0 ? "unknown" : TopCommand.age(of: since, at: now), "\(entry.listed.token)",
+                state(of: entry), since == 0 ? "unknown" : DurationText.age(of: since, at: now),
+                "\(entry.listed.token)",
                 entry.isEtcd ? "etcd" : entry.listed.mode, "\(entry.lease)", entry.label,
             ]
         }

@@ -34,7 +34,7 @@ struct LockListCommand: ClientCommand {
             let since = holder?.listed.sinceUnixSeconds ?? 0
             return [
                 context.notation.text(key: lock.name), Self.mode(of: lock), "\(lock.length)",
-                holder.map { "\($0.listed.token)" } ?? "-", since == 0 ? "-" : TopCommand.age(of: since, at: now),
+                holder.map { "\($0.listed.token)" } ?? "-", since == 0 ? "-" : DurationText.age(of: since, at: now),
                 holder?.label ?? Self.obstacle(of: lock),
             ]
         }

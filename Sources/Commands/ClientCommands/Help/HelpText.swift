@@ -40,16 +40,6 @@ struct HelpText {
                 + HelpTopic.all(with: table.commands).map { ("holdfast help \($0.name)", $0.summary) })
     }
 
-    static let exitCodes = [
-        ("0", "success"),
-        ("1", "error; the message says whether a write was applied. `check`: warnings"),
-        ("2", "invalid command line, nothing was changed. `check`: critical problems"),
-        ("3", "`mirror verify`, `feed verify`: keys differ"),
-        ("75", "`lock --wait`: another process holds the lock"),
-        ("128 + N", "ended by signal N"),
-        ("others", "exit code of the program that the command ran"),
-    ]
-
     private mutating func addCommand(_ entry: CommandEntry, _ names: String) {
         let prefix = names.dropLast(entry.name.count)
         page.add(HelpPage.wrapped("holdfast \(prefix)\(Self.usage(entry)): \(entry.summary)", indent: 4))

@@ -25,7 +25,7 @@ package struct HelpTopic: Sendable {
             such as ETCDCTL_ENDPOINTS, work too. A flag overrides both, and HOLDFAST_ overrides ETCDCTL_.
             """)
         page.add("\nExit codes:")
-        page.list(HelpText.exitCodes)
+        page.list(HelpTopic.exitCodes)
         return page.text
     }
 
@@ -80,4 +80,14 @@ package struct HelpTopic: Sendable {
         page.add("\nStarted through a link named etcdctl, the program behaves like etcdctl in these cases too.")
         return page.text
     }
+
+    static let exitCodes = [
+        ("0", "success"),
+        ("1", "error; the message says whether a write was applied. `check`: warnings"),
+        ("2", "invalid command line, nothing was changed. `check`: critical problems"),
+        ("3", "`mirror verify`, `feed verify`: keys differ"),
+        ("75", "`lock --wait`: another process holds the lock"),
+        ("128 + N", "ended by signal N"),
+        ("others", "exit code of the program that the command ran"),
+    ]
 }

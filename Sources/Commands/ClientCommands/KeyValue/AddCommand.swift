@@ -14,7 +14,7 @@ struct AddCommand: CheckingCommand {
             Reading, adding and writing are one atomic step. The value is a decimal number, a missing key counts as 0, and the key keeps its lease.
             If the sum would pass --min or --max, nothing is changed, and the exit code is 1.
             """,
-        flags: [amount, minimum, maximum, OutcomeCommand.flag],
+        flags: [amount, minimum, maximum, WriteFlags.requestID],
         examples: [
             .init("add visits", "count one more"),
             .init(
@@ -35,7 +35,7 @@ struct AddCommand: CheckingCommand {
         let (minimum, maximum) = (try line.value(of: Self.minimum) ?? .min, try line.value(of: Self.maximum) ?? .max)
         guard minimum <= maximum else { throw line.problem("--min is above --max") }
         limits = minimum...maximum
-        requestID = try line.value(of: OutcomeCommand.flag)
+        requestID = try line.value(of: WriteFlags.requestID)
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {

@@ -14,7 +14,7 @@ struct CompareAndSetCommand: CheckingCommand {
             Comparing and setting are one atomic step. Use one of --expect, --missing and --rev.
             If the key is different, nothing is changed, its current value is printed, and the exit code is 1.
             """,
-        flags: [expected, missing, revision, PutCommand.lease, OutcomeCommand.flag],
+        flags: [expected, missing, revision, WriteFlags.lease, WriteFlags.requestID],
         examples: [
             .init("cas owner worker-7 --missing", "create the key if it does not exist"),
             .init("cas config/region us --expect eu", "change config/region to us, but only if it is still eu"),
@@ -30,10 +30,10 @@ struct CompareAndSetCommand: CheckingCommand {
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        requestID = try line.value(of: OutcomeCommand.flag)
+        requestID = try line.value(of: WriteFlags.requestID)
         try line.reject([Self.expected, Self.missing, Self.revision])
         (key, new) = (Key(try line.bytes(0)), Value(try line.bytes(1)))
-        lease = try line.value(of: PutCommand.lease) ?? nil
+        lease = try line.value(of: WriteFlags.lease) ?? nil
         if let text = try line.value(of: Self.expected) {
             guard let bytes = line.options.notation.read(text) else {
                 throw line.problem("--expect \(text) is not valid \(line.options.notation.rawValue)")

@@ -10,7 +10,7 @@ struct DeleteCommand: ResponseCommand {
         "del", KeySelection.words, "delete keys",
         details:
             "With END, deletes all keys from KEY up to, but not including, END. Prints the number of deleted keys.",
-        flags: [KeySelection.prefix, KeySelection.fromKey, PutCommand.previous, isRange, OutcomeCommand.flag],
+        flags: [KeySelection.prefix, KeySelection.fromKey, PutCommand.previous, isRange, WriteFlags.requestID],
         examples: [
             .init("del config/region", "one key"),
             .init("del workers/ --prefix --prev-kv", "all keys that begin with workers/, and print them"),
@@ -23,7 +23,7 @@ struct DeleteCommand: ResponseCommand {
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        requestID = try line.value(of: OutcomeCommand.flag)
+        requestID = try line.value(of: WriteFlags.requestID)
         let (key, end) = try KeySelection(line).bounds
         request = DeleteRangeRequest(key: key, rangeEnd: end, prevKV: try line.has(PutCommand.previous))
     }

@@ -23,10 +23,6 @@ struct OutcomeCommand: CheckingCommand {
         return OutcomeCommand(id: id, printed: ids.dropFirst().first)
     }
 
-    static let flag = Flag(
-        "request-id", .requestID,
-        "request ID of this write: for 12 hours, a retry with it changes nothing and prints the first result")
-
     let id: RequestID
     /// The same argument as an ID that an error or the audit log has printed, such as `c/7/1`.
     let printed: RequestID?

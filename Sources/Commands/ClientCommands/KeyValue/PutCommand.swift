@@ -4,9 +4,6 @@ internal import HoldfastAPI
 
 /// `put`: sets a key.
 struct PutCommand: ResponseCommand {
-    static let lease = Flag(
-        "lease", .leaseOrNone,
-        "ID of a lease, as `holdfast lease grant` prints it; the key is deleted when the lease expires")
     private static let timeToLive = Flag(
         "ttl", .durationOrSeconds, "delete the key after this time, unless it is written again")
     static let previous = Flag("prev-kv", "also print the previous key and value")
@@ -20,7 +17,7 @@ struct PutCommand: ResponseCommand {
             Without VALUE, or with -, reads the value from standard input, unchanged even with --hex or --base64. Empty input is an error: to store an empty value, write "".
             Put -- before a value that begins with -.
             """,
-        flags: [lease, timeToLive, previous, ignoresValue, ignoresLease, OutcomeCommand.flag],
+        flags: [WriteFlags.lease, timeToLive, previous, ignoresValue, ignoresLease, WriteFlags.requestID],
         examples: [
             .init("put config/region eu", "store a text"),
             .init("put config/certificate < server.pem", "store the contents of a file"),
@@ -40,14 +37,14 @@ struct PutCommand: ResponseCommand {
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        requestID = try line.value(of: OutcomeCommand.flag)
+        requestID = try line.value(of: WriteFlags.requestID)
         timeToLive = try line.value(of: Self.timeToLive)
-        for other in [Self.lease, Self.previous, Self.ignoresValue, Self.ignoresLease] as [any FlagDescription] {
+        for other in [WriteFlags.lease, Self.previous, Self.ignoresValue, Self.ignoresLease] as [any FlagDescription] {
             try line.reject([Self.timeToLive, other])
         }
         request = PutRequest(key: try line.bytes(0))
         guard !request.key.isEmpty else { throw line.problem("KEY is empty") }
-        request.lease = try line.value(of: Self.lease)??.number ?? 0
+        request.lease = try line.value(of: WriteFlags.lease)??.number ?? 0
         request.prevKV = try line.has(Self.previous)
         request.ignoreValue = try line.has(Self.ignoresValue)
         request.ignoreLease = try line.has(Self.ignoresLease)

@@ -22,7 +22,7 @@ struct TransactionCommand: ResponseCommand {
             Operations are get, put and del, with their flags. A word is taken as it is, unless it begins with a quote; double quotes allow escapes such as \\n.
             Lines that begin with # are comments. With -i an empty line ends each part, and the third one runs the transaction.
             """,
-        flags: [isInteractive, OutcomeCommand.flag],
+        flags: [isInteractive, WriteFlags.requestID],
         examples: [
             .init("txn move.txt", "run the transaction in a file"),
             .init("txn <<< $'version(\"lock\") = 0\\n\\nput lock me\\n'", "put a key if it does not exist"),
@@ -42,7 +42,7 @@ struct TransactionCommand: ResponseCommand {
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        requestID = try line.value(of: OutcomeCommand.flag)
+        requestID = try line.value(of: WriteFlags.requestID)
         path = line.word(0) == "-" ? nil : line.word(0)
         isInteractive = try line.has(Self.isInteractive)
         guard !isInteractive || path == nil else { throw line.problem("FILE cannot be used with --interactive") }

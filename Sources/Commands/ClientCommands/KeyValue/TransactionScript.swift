@@ -108,7 +108,7 @@ struct TransactionScript: Hashable, Sendable {
 
     private static let notations: [any FlagDescription] = [ClientOptions.hex, ClientOptions.base64]
     /// They would have no effect in an operation.
-    private static let flagsOfCommands = [OutcomeCommand.flag.name, GetCommand.valueOnly.name]
+    private static let flagsOfCommands = [WriteFlags.requestID.name, GetCommand.valueOnly.name]
 
     private static func operation(_ line: ParsedArguments) throws(UsageError) -> RequestOp {
         switch line.command {

@@ -15,13 +15,13 @@ enum QueueCommands {
                 "put", ["QUEUE", "[ITEM]"], "add an item",
                 details:
                     "Without ITEM, or with -, reads the item from standard input, unchanged even with --hex or --base64.",
-                flags: [OutcomeCommand.flag],
+                flags: [WriteFlags.requestID],
                 examples: [.init("queue put mail 'welcome ann'", "a queue exists as soon as it has an item")]
             ) { line throws(UsageError) in
                 QueuePutCommand(
                     queue: try nameForWorkers(line),
                     item: (line.word(1) ?? "-") == "-" ? nil : Value(try line.bytes(1)),
-                    requestID: try line.value(of: OutcomeCommand.flag))
+                    requestID: try line.value(of: WriteFlags.requestID))
             },
             QueueWorkCommand.entry, QueueListCommand.entry,
             CommandEntry(

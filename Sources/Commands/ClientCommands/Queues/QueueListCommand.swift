@@ -30,7 +30,7 @@ struct QueueListCommand: ClientCommand {
         let rows = queues.map { queue in
             [context.notation.text(key: queue.name)]
                 + [queue.waiting, queue.taken, queue.failed, queue.idleWorkers].map { "\($0)" }
-                + [queue.oldestUnixSeconds == 0 ? "-" : TopCommand.age(of: queue.oldestUnixSeconds, at: now)]
+                + [queue.oldestUnixSeconds == 0 ? "-" : DurationText.age(of: queue.oldestUnixSeconds, at: now)]
         }
         let table = TextTable(["queue", "waiting", "taken", "failed", "idle workers", "oldest item"], rows)
         let objects: [JSONValue] = queues.map {

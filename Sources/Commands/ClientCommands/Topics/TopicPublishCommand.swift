@@ -16,7 +16,7 @@ struct TopicPublishCommand: ClientCommand {
             Without MESSAGE, or with -, publishes the contents of standard input as one message, unchanged even with --hex or --base64. Prints the offset of the message, or of the first one with --lines.
             Each message is published once, even if a member fails meanwhile. Create the topic first, with `holdfast topic configure`.
             """,
-        flags: [lines, OutcomeCommand.flag],
+        flags: [lines, WriteFlags.requestID],
         examples: [
             .init("topic publish events 'it rains'", "one message"),
             .init("topic publish events --lines < events.txt", "one message for each line; also after `tail -f`"),
@@ -34,7 +34,7 @@ struct TopicPublishCommand: ClientCommand {
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        requestID = try line.value(of: OutcomeCommand.flag)
+        requestID = try line.value(of: WriteFlags.requestID)
         topic = line.words[0]
         message = line.word(1) == nil || line.word(1) == "-" ? nil : Value(try line.bytes(1))
         isLines = try line.has(Self.lines)

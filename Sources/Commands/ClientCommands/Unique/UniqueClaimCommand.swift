@@ -19,7 +19,7 @@ struct UniqueClaimCommand: ClientCommand {
             rejects writes of `holdfast` commands once the name has another owner. If another owner has the name already, the exit code is 1.
             With --and or --put, all names are claimed and all keys are set in one atomic step, or nothing is changed. Each name has a line with its token.
             """,
-        flags: [others, writes, time, mustConfirm, PutCommand.lease, metadata, OutcomeCommand.flag],
+        flags: [others, writes, time, mustConfirm, WriteFlags.lease, metadata, WriteFlags.requestID],
         examples: [
             .init("unique claim users ann account-7", "keep the name until it is released"),
             .init(
@@ -43,16 +43,16 @@ struct UniqueClaimCommand: ClientCommand {
     var changesData: Bool { true }
 
     init(_ line: ParsedArguments) throws(UsageError) {
-        requestID = try line.value(of: OutcomeCommand.flag)
+        requestID = try line.value(of: WriteFlags.requestID)
         try line.reject([Self.mustConfirm, Self.metadata])
-        try line.reject([Self.mustConfirm, OutcomeCommand.flag])
+        try line.reject([Self.mustConfirm, WriteFlags.requestID])
         (namespace, value, owner) = (line.words[0], line.words[1], line.words[2])
         try line.reject([Self.mustConfirm, Self.others])
         try line.reject([Self.mustConfirm, Self.writes])
         others = try line.value(of: Self.others) ?? []
         try UniqueCommands.checkEncoding(line, of: [value, owner] + others.map(\.value))
         time = try line.value(of: Self.time)
-        lease = try line.value(of: PutCommand.lease) ?? nil
+        lease = try line.value(of: WriteFlags.lease) ?? nil
         mustConfirm = try line.has(Self.mustConfirm)
         metadata = try line.bytes(of: Self.metadata).map { Value($0) }
         for (key, value) in try line.value(of: Self.writes) ?? [] {

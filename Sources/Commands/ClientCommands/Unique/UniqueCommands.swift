@@ -218,7 +218,7 @@ struct UniqueAllocateCommand: ClientCommand {
         "allocate", ["SEQUENCE"], "print the next number of a sequence",
         details:
             "A sequence begins with 1 when it is first used. No number is printed twice, except for a retry with --request-id.",
-        flags: [count, OutcomeCommand.flag],
+        flags: [count, WriteFlags.requestID],
         examples: [
             .init("unique allocate invoices", "one number"),
             .init("unique allocate invoices --count 3", "three in a row, one on each line"),
@@ -226,7 +226,7 @@ struct UniqueAllocateCommand: ClientCommand {
     ) { line throws(UsageError) in
         UniqueAllocateCommand(
             sequence: line.words[0], count: try line.value(of: count) ?? 1,
-            requestID: try line.value(of: OutcomeCommand.flag))
+            requestID: try line.value(of: WriteFlags.requestID))
     }
 
     let sequence: String

@@ -42,7 +42,7 @@ enum Founding {
                 "cluster": .identifier(origin.clusterID), "members": .count(origin.configuration.members.count),
                 "directory": .text(directory.absolutePath ?? directory.path),
             ])
-        guard origin.way == .founded else { return try MemberStartup.keep(origin, in: directory) }
+        guard origin.way == .founded else { return try origin.keep(in: directory) }
         let hasRoot = try fileText(of: settings).flatMap(FoundingFile.init)?.hasRoot == true
         guard !hasRoot || settings.authenticatesByCertificate else {
             throw StartError(

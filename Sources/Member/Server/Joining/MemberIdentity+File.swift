@@ -94,3 +94,15 @@ extension MemberIdentity {
         try directory.flush()
     }
 }
+
+extension MemberIdentity {
+    /// If the disk is full, the log waits for space. It may then be created without this file, and the next start uses the flags again.
+    func keep(in directory: borrowing Directory) throws(StartError) {
+        do throws(SystemError) {
+            try write(in: directory)
+        } catch {
+            guard error.errno != .noSpace, error.errno != .quotaExceeded else { return }
+            throw StartError("--data-dir: \(error)", code: 1)
+        }
+    }
+}

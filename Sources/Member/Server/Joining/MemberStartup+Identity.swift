@@ -93,19 +93,6 @@ extension MemberStartup {
         return bootstrapping
     }
 
-    /// If the disk is full, the log waits for space. It may then be created without this file, and the next start uses the flags again.
-    @_optimize(none)
-    static func keep(
-        _ origin: MemberIdentity, in directory: borrowing Directory
-    ) throws(StartError) {
-        do throws(SystemError) {
-            try origin.write(in: directory)
-        } catch {
-            guard error.errno != .noSpace, error.errno != .quotaExceeded else { return }
-            throw StartError("--data-dir: \(error)", code: 1)
-        }
-    }
-
     private static func otherDirectory(
         _ path: String, of member: MemberID, named name: String, _ wanted: String
     ) -> StartError {
@@ -123,7 +110,7 @@ extension MemberStartup {
         if let directory = try? Directory.open(process.folder),
             let items = try? directory.items(), !items.contains(where: { $0.name == MemberIdentity.fileName })
         {
-            try Self.keep(origin, in: directory)
+            try origin.keep(in: directory)
         }
         // Detect a member that was restored as a cluster of one. Three such members would serve as three separate
         // clusters.

@@ -1,7 +1,7 @@
 internal import Arguments
 internal import LinuxSystem
 
-extension HoldfastClient.Configuration {
+extension ClientConfiguration {
     /// Replaces the environment of this process for the configurations that this task creates.
     @TaskLocal package static var replacedEnvironment: [String: String]?
 
@@ -64,7 +64,7 @@ extension HoldfastClient.Configuration {
     }
 }
 
-extension HoldfastClient.Configuration.User {
+extension ClientConfiguration.User {
     /// Parses `NAME:PASSWORD`, or `NAME` with a separate password. Nil if there is no password in either.
     package init?(_ text: String, orPassword password: String?) {
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)

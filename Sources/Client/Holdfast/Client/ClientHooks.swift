@@ -1,18 +1,16 @@
-extension HoldfastClient {
-    /// Functions through which a client reports to the program's logging, metrics and tracing. See <doc:Observability>.
-    ///
-    /// They must return quickly. They never receive keys, values or passwords, except where an error message of the
-    /// cluster contains them.
-    public struct Hooks: Sendable {
-        /// Receives changes of connections and lost sessions, mostly on the client's own thread.
-        public var log: (@Sendable (LogEntry) -> Void)?
-        /// Receives each request when it has ended, in the task that made it.
-        public var measure: (@Sendable (CallReport) -> Void)?
-        /// Called before each request with its gRPC method, in the task that makes it. Returns nil for a request that is not traced.
-        public var trace: (@Sendable (_ method: String) -> TraceSpan?)?
+/// Functions through which a client reports to the program's logging, metrics and tracing. See <doc:Observability>.
+///
+/// They must return quickly. They never receive keys, values or passwords, except where an error message of the
+/// cluster contains them.
+public struct ClientHooks: Sendable {
+    /// Receives changes of connections and lost sessions, mostly on the client's own thread.
+    public var log: (@Sendable (LogEntry) -> Void)?
+    /// Receives each request when it has ended, in the task that made it.
+    public var measure: (@Sendable (CallReport) -> Void)?
+    /// Called before each request with its gRPC method, in the task that makes it. Returns nil for a request that is not traced.
+    public var trace: (@Sendable (_ method: String) -> TraceSpan?)?
 
-        public init() {}
-    }
+    public init() {}
 }
 
 /// An event for the program's log.
@@ -63,7 +61,7 @@ public struct TraceSpan: Sendable {
     ]
 }
 
-extension HoldfastClient.Configuration {
+extension ClientConfiguration {
     package func log(_ level: LogEntry.Level, _ message: String, _ fields: @autoclosure () -> [String: String] = [:]) {
         hooks.log?(LogEntry(level: level, message: message, fields: fields()))
     }

@@ -1,0 +1,11 @@
+internal import Holdfast
+
+/// Flags that the writes of several features share.
+enum WriteFlags {
+    static let lease = Flag(
+        "lease", .leaseOrNone,
+        "ID of a lease, as `holdfast lease grant` prints it; the key is deleted when the lease expires")
+    static let requestID = Flag(
+        "request-id", .requestID,
+        "request ID of this write: for 12 hours, a retry with it changes nothing and prints the first result")
+}
