@@ -1,4 +1,4 @@
-/// The metadata with which a call names the history that it expects. The names lack `holdfast-`, because members of 0.3.0 reject unknown ones.
+/// The metadata with which a call names the history that it expects.
 package enum CursorFields {
     /// A reader's cursor: the call is admitted only if the cluster's history continues the cursor, and each response
     /// has a new one.

@@ -115,16 +115,6 @@ import Testing
         expectTrue(!new.exists(in: log.state.view))
     }
 
-    @Test("a call that has ended gives up an entry that waits, but not one with which its repetition may hold the lock")
-    func withdrawal() throws {
-        var log = Log()
-        _ = try (log.grant(1), log.grant(2), log.grant(3))
-        let places = try [1, 2, 3].map { try enter(&log, $0).place }
-        try log.add(.transaction(places[0].release))
-        for place in places.reversed() { try log.add(.transaction(place.withdrawal(from: queue))) }
-        expectTrue(try holds(places[1], log) && !places[2].exists(in: log.state.view))
-    }
-
     @Test("a candidate proclaims when it enters, again with a new value, and only while its entry exists")
     func proclaiming() throws {
         var log = Log()

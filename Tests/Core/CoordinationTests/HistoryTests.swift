@@ -43,13 +43,13 @@ import Testing
         let early = copy.state
         try begin(&copy, atUnixSecond: Self.day + 9)
         for _ in 0..<3 { _ = try numbers(&copy) }
-        expectEqual(bookmarks.map { copy.state.lacks($0, orLater: (.zero, 0)) }, [false, true, true])
+        expectEqual(bookmarks.map { copy.state.continuity(of: $0, clusterID: 0) == .diverged }, [false, true, true])
         for (backup, expected) in [(copy.state, [false, true, true]), (early, [false, false, false])] {
             let restored = try restore(backup, atUnixSecond: Self.day + 10).state
-            expectEqual(bookmarks.map { restored.lacks($0, orLater: (.zero, 0)) }, expected)
+            expectEqual(bookmarks.map { restored.continuity(of: $0, clusterID: 0) == .diverged }, expected)
         }
         for second in 0..<UInt64(Timelines.countMax + 1) {
-            expectTrue(!bookmarks.contains { log.state.lacks($0, orLater: (.zero, 0)) })
+            expectTrue(!bookmarks.contains { log.state.continuity(of: $0, clusterID: 0) == .diverged })
             try begin(&log, atUnixSecond: Self.day + 10 + second)
         }
         expectTrue(bookmarks.allSatisfy { Cursor($0.text) == $0 })
@@ -83,7 +83,7 @@ import Testing
         let later = try [restored, again].map { try #require($0.state.history.cursor(at: $0.state.revision)) }
         expectTrue(again.state.succeeds(later[0], clusterID: 1) && !restored.state.succeeds(later[1], clusterID: 1))
         expectTrue(!log.state.succeeds(later[0], clusterID: 1))
-        expectTrue(later.allSatisfy { Cursor($0.text) == $0 && $0 != $0.withoutOrigin })
+        expectTrue(later.allSatisfy { Cursor($0.text) == $0 && $0.origin != $0.history })
     }
 
     @Test func `only data from another server continues a cursor of etcd, as far as it was copied`() throws {

@@ -64,7 +64,7 @@ public struct ClusterOverview: DescribedMessage {
     public var writeOutage = false
     /// Why leadership was transferred to the current leader; empty if it was elected without a transfer.
     public var leaderReason = ""
-    /// Whether the member has honoured `exact` of the request. Release 0.3.0 does not.
+    /// Whether the member has honoured `exact` of the request.
     public var exact = false
     /// With `exact`: not empty while a member has not reported or caught up, or knows no leader. Repeat the request with this as its `from`, for a few seconds.
     public var next: [UInt8] = []
@@ -189,7 +189,7 @@ public struct MemberReport: DescribedMessage {
     public var peerURLs: [String] = []
     /// The peers that it reaches at a URL from before a member update: for each the ID in hexadecimal digits, a space and that URL.
     public var formerURLs: [String] = []
-    /// The sender's clock in nanoseconds; 0 from release 0.3.0.
+    /// The sender's clock in nanoseconds.
     public var sentAt: UInt64 = 0
     /// The last `sent_at` that the sender has received from the receiver of this report.
     public var echo: UInt64 = 0

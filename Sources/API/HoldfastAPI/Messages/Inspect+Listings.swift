@@ -76,8 +76,6 @@ public struct LockListing: DescribedMessage {
     public var locks: [ListedLock] = []
     /// Empty at the end of the list.
     public var next: [UInt8] = []
-    /// Only from members of 0.3.0: there are too many leases to find all locks and elections of etcd's API.
-    public var incomplete = false
     /// For people: each deadlock with a lock that the request names, with the command that ends it. Only on the first page.
     public var deadlocks: [String] = []
     /// How long locks, elections, partitions and items still wait after a restore or a takeover.
@@ -90,7 +88,7 @@ public struct LockListing: DescribedMessage {
     public static let name = "holdfast.v1.LockListing"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .messages(2, "locks", \.locks), .bytes(3, "next", \.next),
-        .bool(4, "incomplete", \.incomplete), .strings(5, "deadlocks", \.deadlocks),
+        .strings(5, "deadlocks", \.deadlocks),
         .uint64(6, "recovery_milliseconds", \.recoveryMilliseconds),
         .uint64(7, "leases_waiting_for_etcd", \.leasesWaitingForEtcd),
     ]

@@ -81,7 +81,7 @@ public struct MigrationResponse: DescribedMessage {
     public var silentMilliseconds: UInt64 = 0
     /// As in the response of Time. It is set in every state.
     public var history: UInt64 = 0
-    /// An ID that is the same in a cluster and in all its restores, moves and takeovers. 0 from members of 0.3.0.
+    /// An ID that is the same in a cluster and in all its restores, moves and takeovers.
     public var origin: UInt32 = 0
     /// The source's bookmark in the mirror's last report; empty for etcd.
     public var sourceBookmark = ""

@@ -102,23 +102,10 @@ public struct OutcomeResponse: DescribedMessage {
 
 /// Requests the cluster time, which determines when request IDs with an expiry expire.
 public struct TimeRequest: DescribedMessage {
-    /// For the libraries of 0.3.0: the bookmark of an earlier response, to find out whether the cluster was set back
-    /// since.
-    public var bookmark = ""
-    /// For a stream: the revision and the term in the last header that it has received since the bookmark.
-    public var revision: Int64 = 0
-    public var term: UInt64 = 0
-
     public init() {}
 
-    /// The error of a commit whose bookmark the cluster does not continue.
-    package static let otherHistoryMessage =
-        "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
-
     public static let name = "holdfast.v1.TimeRequest"
-    public static let fields: MessageFields<Self> = [
-        .string(1, "bookmark", \.bookmark), .int64(2, "revision", \.revision), .uint64(3, "term", \.term),
-    ]
+    public static let fields: MessageFields<Self> = []
 }
 
 public struct TimeResponse: DescribedMessage {
@@ -129,17 +116,8 @@ public struct TimeResponse: DescribedMessage {
     public var history: UInt64 = 0
     /// The first history of this data, which restores keep. 0 for a cluster that began below feature level 6, or as a copy of another one.
     public var dataID: UInt64 = 0
-    /// After a restore with `--keep-revisions`: the history of the backup, and the revision up to which this one is the same. Otherwise 0.
-    public var previousHistory: UInt64 = 0
-    public var previousRevision: Int64 = 0
-    /// Names the member's state, for a later request. Empty until the cluster has its history.
+    /// The cursor of the member's state. Empty until the cluster has its history.
     public var bookmark = ""
-    /// Whether this history has lost what the request names, because all disks went back to an earlier copy.
-    public var setBack = false
-    /// A stream that receives a change in a later term needs a new bookmark.
-    public var bookmarkTerm: UInt64 = 0
-    /// Whether the request's bookmark is known to be neither of this history nor of one that restores have turned into it.
-    public var unrelated = false
     /// The highest TTL plus lock delay with which anything was held. A copy of this cluster waits this long after it
     /// opens.
     public var longestHoldMilliseconds: UInt64 = 0
@@ -149,10 +127,8 @@ public struct TimeResponse: DescribedMessage {
     public static let name = "holdfast.v1.TimeResponse"
     public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "milliseconds", \.milliseconds), .uint64(3, "history", \.history),
-        .uint64(4, "data_id", \.dataID), .uint64(5, "previous_history", \.previousHistory),
-        .int64(6, "previous_revision", \.previousRevision), .string(7, "bookmark", \.bookmark),
-        .bool(8, "set_back", \.setBack), .uint64(9, "bookmark_term", \.bookmarkTerm),
-        .bool(10, "unrelated", \.unrelated), .uint64(11, "longest_hold_milliseconds", \.longestHoldMilliseconds),
+        .uint64(4, "data_id", \.dataID), .string(7, "bookmark", \.bookmark),
+        .uint64(11, "longest_hold_milliseconds", \.longestHoldMilliseconds),
     ]
 }
 

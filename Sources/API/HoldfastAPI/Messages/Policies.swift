@@ -14,7 +14,7 @@ public struct AuditedRange: DescribedMessage {
     /// No more records are made. The others stay until they are too old.
     public var disabled = false
     /// Only in requests: what an existing range keeps, as a sum of 1 for `milliseconds`, 2 for `bytes` and 4 for `values`.
-    /// From level 7 a new range takes these from the range around it.
+    /// A new range takes these from the range around it.
     public var kept: UInt64 = 0
     /// Only in responses.
     public var records: UInt64 = 0

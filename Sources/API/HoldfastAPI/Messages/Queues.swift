@@ -159,6 +159,8 @@ public struct QueueStatusResponse: DescribedMessage {
     public var otherKeys: UInt64 = 0
     /// Empty on the last page.
     public var next: [UInt8] = []
+    /// Up to ten of the keys that `other_keys` counts. A long ID is cut after 200 bytes.
+    public var firstOtherKeys: [[UInt8]] = []
 
     public init() {}
 
@@ -166,6 +168,7 @@ public struct QueueStatusResponse: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .header(\.header), .uint64(2, "waiting", \.waiting), .uint64(3, "taken", \.taken),
         .uint64(4, "failed", \.failed), .uint64(5, "other_keys", \.otherKeys), .bytes(6, "next", \.next),
+        .byteStrings(7, "first_other_keys", \.firstOtherKeys),
     ]
 }
 
@@ -207,13 +210,18 @@ public struct RetryItemRequest: DescribedMessage {
     /// The revision of the failure; 0 for any.
     public var revision: Int64 = 0
     public var discard = false
+    /// In place of `id`: deletes the attempt counts of items that no longer exist.
+    /// Without `discard` it also deletes the marks that have no lease, so that their items come back.
+    public var leftovers = false
+    /// With `leftovers`: as in the request to `Take`.
+    public var ownIDs = false
 
     public init() {}
 
     public static let name = "holdfast.v1.RetryItemRequest"
     public static let fields: MessageFields<Self> = [
         .bytes(1, "queue", \.queue), .bytes(2, "id", \.id), .int64(3, "revision", \.revision),
-        .bool(4, "discard", \.discard),
+        .bool(4, "discard", \.discard), .bool(5, "leftovers", \.leftovers), .bool(6, "own_ids", \.ownIDs),
     ]
 }
 

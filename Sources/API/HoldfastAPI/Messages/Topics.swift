@@ -128,8 +128,6 @@ public struct CommitRequest: DescribedMessage {
     public var change = Change.advance
     /// A fencing token of any lock. A commit with a lower token than the highest so far is rejected.
     public var token: Int64 = 0
-    /// How far the subscription has come. If the cluster was set back since, the offset may name other messages (OFFSET_GONE).
-    public var seen: TimeRequest?
     /// With ``Change/batch``: the offset of the first message of the batch.
     public var first: Int64 = 0
     public var transaction: [UInt8] = []
@@ -140,7 +138,7 @@ public struct CommitRequest: DescribedMessage {
     public static let fields: MessageFields<Self> = [
         .string(1, "topic", \.topic), .string(2, "consumer", \.consumer), .int64(3, "offset", \.offset),
         .enumeration(4, "change", "holdfast.v1.CommitRequest.Change", \.change), .int64(5, "token", \.token),
-        .message(6, "seen", \.seen), .int64(7, "first", \.first), .bytes(15, "transaction", \.transaction),
+        .int64(7, "first", \.first), .bytes(15, "transaction", \.transaction),
     ]
 }
 

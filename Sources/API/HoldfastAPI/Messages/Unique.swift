@@ -128,7 +128,7 @@ public struct ClaimsResponse: DescribedMessage {
     public var next = ""
     /// The offset of the published outcome.
     public var outcomeOffset: Int64 = 0
-    /// Whether the request had `blocks`. Clients of 0.3.0 require it.
+    /// Whether the request had `blocks`.
     public var listsBlocks = false
     /// An encoded ``TxnResponse``, if there was a transaction.
     public var transaction: [UInt8] = []

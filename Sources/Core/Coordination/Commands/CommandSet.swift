@@ -3,7 +3,7 @@ internal import Bytes
 /// The commands that a release knows, and the feature level that each of them needs.
 public struct CommandSet: Hashable, Sendable {
     /// The lowest feature level at which a member serves clients.
-    public static let floor: UInt32 = 6
+    public static let floor: UInt32 = 7
 
     /// The highest feature level that the release supports.
     public let level: UInt32

@@ -1,7 +1,6 @@
-/// Something above ``CommandSet/floor`` that waits for a feature level, because the previous release cannot read it or would apply an entry
-/// differently.
+/// A change of what an entry does that came with feature level 7, the ``CommandSet/floor``.
 ///
-/// When the floor reaches its level, a case that changes what an entry does moves to `OldFeature`, and any other one is deleted.
+/// No member serves clients below the floor, but logs that were written there must replay bit for bit.
 public enum Feature: CaseIterable, Sendable {
     /// An entry changes only the settings of a topic, a partition group, a quota or a namespace that it names:
     /// ``TopicUpdate``, ``PartitionUpdate``, ``QuotaUpdate``, ``NamespaceUpdate``. A ``PartitionMember`` has its process.
@@ -21,8 +20,6 @@ public enum Feature: CaseIterable, Sendable {
     /// The text of a named request ID identifies its request. It needs no expiry, and a retry may have a different
     /// expiry, or percent-encode other bytes.
     case requestIDsByText
-    /// Changes of users, roles, quotas, alarms and members carry their fencing tokens into the log, or to the leader.
-    case fencedAdministration
     /// A takeover records the first site among its ``Ancestors``, and a mirror's report has the origin of its ``Cursor``.
     case takeoverAncestors
     /// A mirror that copies everything again keeps its complete copy until the new one is complete.
@@ -31,8 +28,6 @@ public enum Feature: CaseIterable, Sendable {
     case sweeps
     /// A physical compaction also erases what the other tables have of deleted data, and a message can be erased: ``Erasure``.
     case erasure
-    /// Members without a configured retention delete old revisions. It waits, so that going back to the previous release loses none.
-    case defaultRetention
     /// No command exceeds the `EntryBudget`: a costly transaction is rejected, a lease has a limit of locks, and an expiry ends only
     /// the leases that fit.
     case entryBudget
@@ -42,10 +37,6 @@ public enum Feature: CaseIterable, Sendable {
     case consumerGroups
     /// The key that marks an item as taken is exempt from space limits even if its value names the worker's process.
     case longMarks
-    /// Followers report to each other that the leader is silent. Earlier releases cannot read these messages.
-    case earlySuspicion
-    /// A follower tells the leader that it has no clients, and then gets fewer messages. Earlier releases cannot read that.
-    case idleFollowers
     /// Logins and request IDs end when their user is deleted, and certificates can be revoked: `AccessRecord`. The
     /// audit log records changes of access, and a mirror uses the users of its first site at once.
     case accessRecord
@@ -56,10 +47,10 @@ public enum Feature: CaseIterable, Sendable {
     @inlinable
     public var level: UInt32 {
         switch self {
-        case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines, .fencedAdministration,
+        case .updates, .nestedAuditRanges, .lastingCorruptAlarms, .oneLock, .deadlines,
             .keyCommands, .requestIDsByText, .longMarks, .revisionTimes, .erasure,
-            .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups, .earlySuspicion, .idleFollowers,
-            .newCopyBesideOld, .defaultRetention, .accessRecord, .timedSequences:
+            .takeoverAncestors, .sweeps, .entryBudget, .tenants, .consumerGroups,
+            .newCopyBesideOld, .accessRecord, .timedSequences:
             7
         }
     }

@@ -83,12 +83,6 @@ public struct EtcdLockEntry: Hashable, Sendable {
         Transaction(comparisons: [isUnchanged], success: [.deleteRange(DeleteRangeOperation(KeyRange(key: key)))])
     }
 
-    /// Below ``Feature/oneLock``: removes the entry only while it waits. Once it is the oldest, another call with the same lease may have returned with the lock.
-    public func withdrawal(from queue: EtcdLockQueue) -> Transaction {
-        let isOldest = Comparison(queue.range, .greater, .created(Revision(created.number - 1)))
-        return Transaction(comparisons: [isOldest], failure: [.transaction(release)])
-    }
-
     /// Writes a value to the key, and attaches it to the lease; without a lease, the key keeps its own. Fails if the entry no longer exists.
     public func proclaim(_ value: [UInt8], lease: LeaseID) -> Transaction {
         let put = PutOperation(key: key, value: value, lease: lease, ignoresLease: lease == .none)

@@ -50,11 +50,6 @@ public struct Ancestors: Hashable, Sendable {
             })
     }
 
-    /// The bookmark's ancestor, or else the latest one, provided that all restores since have kept the revisions.
-    public func moved(since bookmark: Cursor?) -> Ancestor? {
-        [bookmark.flatMap { self[$0] }, all.last].compactMap(\.self).first(where: \.isMoved)
-    }
-
     /// The ancestors of a cluster that is restored from this history at `revision`.
     static func after(_ history: ClusterHistory, at revision: Revision) -> Ancestors {
         var all = history.ancestors.all

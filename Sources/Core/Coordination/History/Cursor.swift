@@ -15,11 +15,6 @@ public struct Cursor: Hashable, Sendable {
 
     func isOf(history id: UInt64) -> Bool { history == UInt32(truncatingIfNeeded: id) }
 
-    /// The form that members of 0.3.0 can read.
-    public var withoutOrigin: Cursor {
-        Cursor(history: history, timeline: timeline, revision: revision, origin: history)
-    }
-
     public var text: String {
         var bytes: [UInt8] = []
         appendText(to: &bytes)

@@ -26,8 +26,6 @@ public struct Timelines: Hashable, Sendable {
     /// The last revision before the first timeline.
     var start: Revision? { all.first?.revision }
 
-    public var currentTerm: UInt64 { all.last?.term ?? 0 }
-
     /// The ID of the timeline of an applied entry; nil if the entry is too old.
     public func id(at index: UInt64) -> UInt64? {
         all.last { $0.index <= index }?.id ?? (all.count < Self.countMax ? 0 : nil)
@@ -44,9 +42,6 @@ public struct Timelines: Hashable, Sendable {
         guard found != nil || id == 0 || all.count == Self.countMax else { return false }
         return all.dropFirst(found.map { $0 + 1 } ?? 0).allSatisfy { revision <= $0.revision }
     }
-
-    /// The term in which a revision was made, or an earlier one.
-    func term(of revision: Revision) -> UInt64 { all.last { $0.revision < revision }?.term ?? 0 }
 }
 
 /// Their number, then the ID, index, term and revision of each, as varints.

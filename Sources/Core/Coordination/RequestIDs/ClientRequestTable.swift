@@ -74,12 +74,6 @@ public struct ClientRequestTable: Sendable {
         if case .executed(let record) = recall(id, of: user, at: time) { record.digest } else { nil }
     }
 
-    /// The error for an ID whose name is stored with another expiry. It applies below ``Feature/requestIDsByText``.
-    public func mismatch(_ id: ClientRequestID, of user: UserName, at time: UInt64) -> RegistryError? {
-        guard case .rejected(let error) = recall(id, of: user, at: time, matchesExpiry: true) else { return nil }
-        return error.code == .operationMismatch ? error : nil
-    }
-
     public var clientCount: Int { clients.count }
     public var nameCount: Int { names.count }
 

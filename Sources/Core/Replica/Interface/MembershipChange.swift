@@ -21,7 +21,7 @@ public struct MembershipChange: Hashable, Sendable {
 
     /// The steps, carried out in order.
     public var steps: [Step]
-    /// Fencing tokens that must be valid just before the configuration entry. Requires `Feature.fencedAdministration`.
+    /// Fencing tokens that must be valid just before the configuration entry. Must be empty below the floor.
     public var fences: [Fence]
 
     public init(_ steps: [Step], fences: [Fence] = []) { (self.steps, self.fences) = (steps, fences) }

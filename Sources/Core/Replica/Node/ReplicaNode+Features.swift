@@ -11,7 +11,7 @@ public import Raft
 /// After an upgrade the level stays, so that members can go back to the older release, until an operator requests the raise at any member.
 /// That request is a write of ``Coordination/Command/raiseFeatureLevel(_:)``. It is held until the member's own raise has been applied.
 ///
-/// Below ``Coordination/CommandSet/floor`` every member requests the raise by itself, because a leader of 0.3.0 does not.
+/// Below ``Coordination/CommandSet/floor`` every member requests the raise by itself, because a leader of the previous release does not.
 extension ReplicaNode {
     /// Whether the cluster's feature level, as far as this member has applied the log, is too low to serve clients.
     @inline(__always)

@@ -33,7 +33,7 @@ extension ReplicaNode {
         let due = state.deadlinesDue(by: time)
         guard mayEndByTime else { return }
         // An operator raises the CORRUPT alarm of all members to stop writes before a move to another cluster.
-        if state.allows(.deadlines), !state.alarms.isCorrupt(Alarm.everyone) {
+        if !isBelowFloor, !state.alarms.isCorrupt(Alarm.everyone) {
             for deadline in due {
                 _ = proposeOwn(.registry(.deadline(.due(deadline)), nil), &effects)
             }
@@ -47,7 +47,7 @@ extension ReplicaNode {
     mutating func keepSweeping(_ effects: inout Effects) {
         if let last = leadership?.sweptThrough, appliedIndex < last { return }
         state.hasNewSweeps = false
-        guard mayEndByTime, mode != .failed, state.allows(.sweeps), !state.alarms.isCorrupt(Alarm.everyone) else {
+        guard mayEndByTime, mode != .failed, !isBelowFloor, !state.alarms.isCorrupt(Alarm.everyone) else {
             return
         }
         for sweep in state.nextSweeps() where proposeOwn(.registry(.deadline(.due(sweep)), nil), &effects) != nil {

@@ -30,9 +30,7 @@ export const locks = {
   show: (results, parameters, { cluster, mayBeOld }) => [
     h("h1", {}, "Locks and elections"),
     search("locks", "name", "Names that begin with", format.name(parameters.name)),
-    when(results[locksPath], ({ locks = [], next, incomplete }) => [
-      incomplete && notice("warning", "There are too many leases to find all locks of etcd's API. ",
-        parameters.name ? link("locks", { name: parameters.name, exact: 1 }, "Look for exactly this name.") : "Search for the whole name of one."),
+    when(results[locksPath], ({ locks = [], next }) => [
       locks.length ? locks.map((each) => lock(each, cluster?.unix_seconds ?? 0, mayBeOld)) : section(null, hint(mayBeOld ? "This member knows no lock." : "No lock is held. Take one with: holdfast lock NAME")),
       pages("locks", parameters, format.bytes(next)),
     ]),

@@ -57,7 +57,7 @@ const listingPath = (name) => `/holdfast/v1/inspect/${name}`;
 function counts(results) {
   return h("div", { class: "counts" }, counted.map(([name, view, title]) => {
     const listing = results[listingPath(name)]?.response;
-    const [count, isPart] = [listing?.[name]?.length ?? 0, listing?.next || listing?.incomplete];
+    const [count, isPart] = [listing?.[name]?.length ?? 0, listing?.next];
     return link(view, {}, h("b", {}, !listing || (isPart && !count) ? "?" : `${count}${isPart ? "+" : ""}`), " ", title);
   }));
 }

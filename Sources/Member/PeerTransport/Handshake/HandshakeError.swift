@@ -23,7 +23,7 @@ public enum HandshakeError: UInt8, Error, Hashable, Sendable, CustomStringConver
     public var description: String {
         switch self {
         case .noCommonVersion:
-            "no common protocol version: a release runs only beside the one before it. Stop all members and start them with the newer release, or first upgrade all to the releases in between (from 0.2.0 and older, to 0.3.0)"
+            "no common protocol version: a release runs only beside the one before it. Stop all members and start them with the newer release, or first upgrade all to the releases in between"
         case .wrongCluster: "a different cluster"
         case .wrongAddressee: "this address belongs to another member"
         case .removed: "the member was removed from the cluster"

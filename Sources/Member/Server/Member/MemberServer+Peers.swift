@@ -151,7 +151,7 @@ extension MemberServer {
         guard sessions.grpc.isEmpty, case .raft(let raft) = message, case .appendAccepted = raft.body else {
             return false
         }
-        return host.node.requestsPending == 0 && host.node.state.allows(.idleFollowers)
+        return host.node.requestsPending == 0 && !host.node.isBelowFloor
     }
 
     func sendToPeers(loadReport: UnsafeRawBufferPointer) {

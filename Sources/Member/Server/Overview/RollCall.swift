@@ -28,9 +28,8 @@ struct RollCall: Equatable {
 
     /// Whether the report shows that its sender was running after the roll call began.
     func counts(_ report: MemberReport, arrivedAt: Instant) -> Bool {
-        // A member of 0.3.0 sends no echo. Neither does one that does not receive the observer's reports, which is
-        // reported as a separate problem.
-        let cannotEcho = report.sentAt == 0 || report.unheard.contains(observer.rawValue)
+        // A member that does not receive the observer's reports sends no echo. That is reported as a separate problem.
+        let cannotEcho = report.unheard.contains(observer.rawValue)
         return arrivedAt >= began && (cannotEcho || report.echo >= began.nanoseconds)
     }
 }

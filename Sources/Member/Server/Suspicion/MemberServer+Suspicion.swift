@@ -16,7 +16,7 @@ extension MemberServer {
     func watchLeader() {
         guard let missed = suspicion.tick(leader: host.node.raft.facts.leader, term: host.node.raft.term.number),
             // A leader with a lease may serve reads until an election timeout has passed.
-            !settings.leaderLeaseReads, host.node.state.allows(.earlySuspicion)
+            !settings.leaderLeaseReads, !host.node.isBelowFloor
         else { return }
         var payload: [UInt8] = []
         payload.appendBigEndian(missed.leader.rawValue)

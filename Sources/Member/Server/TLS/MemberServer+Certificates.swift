@@ -38,7 +38,6 @@ extension MemberServer {
         guard let (user, end) = ends.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) else { return [] }
         let day = Timestamp(millisecondsSince1970: Int64(end) * 1_000).text.prefix(10)
         let others = ends.count > 1 ? ", and those of \(ends.count - 1) more users soon after" : ""
-        // A member of 0.3.0 shows the text to every user.
         var problem = Finding(
             .warning,
             Advice.tlsPrefix + "a user's certificate expires soon. `holdfast check` names the user for the role root.")

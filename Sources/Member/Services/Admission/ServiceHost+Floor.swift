@@ -13,7 +13,7 @@ extension ServiceHost {
         guard !names.isEmpty else { return nil }
         return """
             this member serves no clients below feature level \(CommandSet.floor), and the cluster has level \
-            \(node.state.featureLevel). These members last ran a release before 0.3.0: \(names.joined(separator: ", ")). \
+            \(node.state.featureLevel). These members last ran a release before 0.4.0: \(names.joined(separator: ", ")). \
             Start them with this release, or remove those that are lost with `holdfast member remove`
             """
     }

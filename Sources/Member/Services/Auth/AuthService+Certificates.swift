@@ -52,7 +52,7 @@ extension ServiceHost {
     /// knows when it expires.
     public func note(_ certificate: UserCertificate) {
         let auth = node.state.auth
-        guard flags.recordsAccess, settings.authenticatesByCertificate, auth.isNewest(certificate),
+        guard !node.isBelowFloor, settings.authenticatesByCertificate, auth.isNewest(certificate),
             !auth.isOfNamesake(certificate), !auth.isRevoked(certificate.key),
             services.auth.noting.insert(certificate.user).inserted
         else { return }

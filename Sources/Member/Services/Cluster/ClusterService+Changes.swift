@@ -62,7 +62,7 @@ extension ClusterService {
             }
         }
         let change = MembershipChange([step], fences: try member.loggedFences(of: call))
-        if member.flags.recordsAccess {
+        if !member.node.isBelowFloor {
             let request = Command.policy(.memberRequest(Array(step.auditText.utf8)))
             member.propose(try member.authorised(request, call))
         }

@@ -31,9 +31,8 @@ struct EtcdLockWaiters {
             (self.place, user, queue, sparesHolder) = (place, call.user, call.queue, !call.hasOwnLease)
         }
 
-        func command(in state: CoordinationState) -> Command {
+        var command: Command {
             guard sparesHolder else { return .transaction(place.release) }
-            guard state.allows(.oneLock) else { return .transaction(place.withdrawal(from: queue)) }
             var leave = LockLeave([.election(queue)], token: place.created.number)
             leave.sparesHolder = true
             return .registry(.hold(.leave(leave)), nil)

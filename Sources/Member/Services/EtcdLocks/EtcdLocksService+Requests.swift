@@ -35,7 +35,7 @@ extension EtcdLocksService {
     /// The user's auth token may expire before the call ends. The release is therefore checked against the user's
     /// current permissions.
     private func command(of release: EtcdLockWaiters.Release) -> Command {
-        let command = release.command(in: member.node.state)
+        let command = release.command
         let auth = member.node.state.auth
         guard auth.isEnabled else { return command }
         return .authorised(Principal(release.user ?? UserName(""), at: auth.revision), command)

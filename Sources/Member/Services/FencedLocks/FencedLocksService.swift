@@ -111,7 +111,6 @@ final class FencedLocksService: Service {
     private func release(_ request: PlaceRequest, _ call: Call) throws(RequestError) {
         var leave = LockLeave(try names(of: request, call), token: request.token)
         (leave.beginsDelay, leave.endsLease) = (request.beginDelay, request.revokeLease)
-        // A plain release needs no feature level.
         let isPlain = request.names.isEmpty && request.election.isEmpty && !request.beginDelay && !request.revokeLease
         let command: FencedLockCommand =
             isPlain ? .release(try queue(request.name, call), token: request.token) : .leave(leave)

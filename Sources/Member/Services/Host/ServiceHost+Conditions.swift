@@ -31,37 +31,27 @@ extension ServiceHost {
 
     /// The digest that binds a request ID to its contents. If the first write has said that it adds queue items, the
     /// digest leaves out their IDs, because a client generates new ones each time that it sends the write.
-    ///
-    /// A request ID with an expiry may also go to a member of 0.3.0, whose digest includes them. So a first write with
-    /// such an ID includes them too.
     private func digest(of content: [UInt8], _ command: Command, _ id: ClientRequestID, _ call: Call) -> UInt64 {
         func digest(_ bytes: [UInt8]) -> UInt64 {
             var hash = StableHash()
             hash.add(bytes)
             return hash.value
         }
-        guard case .named(_, let expiry) = id, case let items = command.newItemIDs, !items.isEmpty else {
+        guard case .named = id, case let items = command.newItemIDs, !items.isEmpty else {
             return digest(content)
         }
         let (bare, user) = (digest(content.blanking(items)), (try? user(of: call)) ?? UserName(""))
         let stored = node.state.storedID(for: id, of: user, at: node.state.time)
-        let addsItems = expiry == nil && call.number(of: Self.newItemsField) == 1
+        let addsItems = call.number(of: Self.newItemsField) == 1
         let isBare = addsItems || node.state.operations.digest(of: stored, of: user, at: node.state.time) == bare
         return isBare ? bare : digest(content)
     }
 
     /// Whether a call is a retry that gets its stored result. What has changed since the first attempt is then no
     /// reason to reject it.
-    ///
-    /// - Throws: below ``Feature/requestIDsByText``, a mismatch error if the first attempt had another expiry. Only
-    ///   that error makes the client try the right expiry.
-    func isRetry(_ call: Call?) throws(RequestError) -> Bool {
+    func isRetry(_ call: Call?) -> Bool {
         guard let call, case .valid(let id, _) = call.requestIDField else { return false }
-        let (user, time) = ((try? user(of: call)) ?? UserName(""), node.clusterTime(at: loop.now))
-        if !node.state.allows(.requestIDsByText), let mismatch = node.state.operations.mismatch(id, of: user, at: time)
-        {
-            throw RequestError(mismatch)
-        }
+        let user = (try? user(of: call)) ?? UserName("")
         let stored = node.state.storedID(for: id, of: user, at: node.state.time)
         return node.state.operations.hasResult(stored, of: user, at: node.state.time)
     }
@@ -74,11 +64,10 @@ extension ServiceHost {
         return conditions.fences
     }
 
-    /// The fencing tokens that the log entry of a plain write carries. Without the feature `fencedAdministration` it
-    /// carries none, and only the read before the write checks them.
+    /// The fencing tokens that the log entry of a plain write carries. Members can be changed below the floor, where an
+    /// entry has no place for tokens. Only the read before the write checks them there.
     func loggedFences(of call: Call) throws(RequestError) -> [Fence] {
-        let fences = node.state.allows(.fencedAdministration) ? try fences(of: call) : []
-        return fences
+        node.isBelowFloor ? [] : try fences(of: call)
     }
 
     /// Rejects a call whose fencing tokens are not valid in this member's state. That state is current only after a

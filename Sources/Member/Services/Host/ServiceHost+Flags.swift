@@ -12,8 +12,6 @@ struct ReplicaFlags {
     var mayBeBehindToken = true
     var hasQuotas = false
     var isAudited = false
-    /// Whether the cluster has ``Coordination/Feature/accessRecord``.
-    var recordsAccess = false
     var revokedCount = 0
     /// Whether clients are better served by another member.
     var isImpaired = false
@@ -34,7 +32,7 @@ extension ServiceHost {
             isAuthEnabled: node.state.auth.isEnabled,
             mayBeBehindToken: node.state.auth.revision != .initial || !node.raft.isLeader,
             hasQuotas: !node.state.quotas.isEmpty, isAudited: node.state.audit.isRecording,
-            recordsAccess: node.state.allows(.accessRecord), revokedCount: node.state.auth.revokedCount,
+            revokedCount: node.state.auth.revokedCount,
             // A leader that is only slow does not count as impaired, because no other member can be faster.
             isImpaired: node.impairment.map { !$0.isOnlySlow || !node.raft.isLeader } == true
                 || !condition.unmet.isDisjoint(with: .ownData),

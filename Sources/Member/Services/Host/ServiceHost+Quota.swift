@@ -31,9 +31,7 @@ extension ServiceHost {
         usageText = isNearlyFull ? StoreUsage(node.state).text : ""
         guard node.raft.isLeader, node.raft.mayServeReads else { return }
         // Change feeds delay this compaction, but not the one that makes room.
-        if let wanted = target.map(feeds.limit), wanted > view.compacted, wanted > .initial,
-            autoCompaction.mode != .standard || node.state.allows(.defaultRetention)
-        {
+        if let wanted = target.map(feeds.limit), wanted > view.compacted, wanted > .initial, !node.isBelowFloor {
             log.info("automatic compaction: deleting old revisions", ["revision": .unsigned(UInt64(wanted.number))])
             propose(.compactByItself(Compaction(revision: wanted)))
         }

@@ -160,7 +160,7 @@ extension ServiceHost {
 
     /// A retry gets its stored result, which needs no room.
     private func rejectUnlessRetry(_ call: Call, need: Int, lacking kind: StoreRoom.Kind) throws(RequestError) {
-        guard try !isRetry(call) else { return }
+        guard !isRetry(call) else { return }
         (roomWork.refusals.writes, roomWork.refusals.lastNeed) = (roomWork.refusals.writes &+ 1, need)
         // The alarm stops the writes of all users. So a request that is merely too large for the remaining room, or has
         // no user, fails without raising it.

@@ -75,7 +75,7 @@ final class CostlyWrites {
     private func steps(of command: Command, _ call: Call) throws(RequestError) -> Int {
         if let steps = member.node.state.steps(of: command) { return steps }
         // A retry is not rejected, because the log returns its stored result.
-        guard try !member.isRetry(call) else { return EntryBudget.steps }
+        guard !member.isRetry(call) else { return EntryBudget.steps }
         switch command {
         case .transaction(let transaction), .registry(_, let transaction?):
             // Check the permission first, because the error reveals how many keys a range has.

@@ -102,7 +102,7 @@ final class LeaseService: Service {
 
     /// With authentication, leases may take half of the store's memory.
     func checkShare(for lease: LeaseID, _ call: Call) throws(RequestError) {
-        guard let user = try member.user(of: call), try !member.isRetry(call) else { return }
+        guard let user = try member.user(of: call), !member.isRetry(call) else { return }
         let limit = member.memory.storeBytesMax / 4 / Self.leaseBytes
         guard !shares.admit(lease, of: user, among: member.node.state.leases, limit: limit) else { return }
         throw RequestError(

@@ -60,7 +60,6 @@ extension Call {
         let use: MemoryUse = method.shape == .unary || method == .batchesSend ? .requests : .calls
         guard !reservation(for: use).raise(to: bytes) else { return }
         let isHuge = bytes > account.ledger.parts.clients / 2
-        // Clients of 0.3.0 wait only if the text ends in "retry later".
         let rest = isHuge ? "so large a request now; retry later, or split it" : "the request now; retry later"
         throw RequestError(
             .resourceExhausted, "holdfast: this member has no memory for \(rest)", isHuge ? .split : .wait)

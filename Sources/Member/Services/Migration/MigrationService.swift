@@ -77,10 +77,6 @@ final class MigrationService: Service {
         else {
             throw RequestError(.requestTooLarge)
         }
-        if case .step(_, _, let step) = command, !step.leases.isEmpty, !member.node.state.allows(.keyCommands) {
-            throw RequestError(
-                .failedPrecondition, "holdfast: keys with a TTL need feature level \(Feature.keyCommands.level)")
-        }
         try checkRoom(for: command)
         let encoded = try member.authorised(.migration(addingDetails(of: request, to: command)), call).encode()
         advanceClusterTime(toMilliseconds: request.sourceMilliseconds)
@@ -139,11 +135,8 @@ final class MigrationService: Service {
             sourceMilliseconds: request.sourceMilliseconds <= Self.millisecondsMax ? request.sourceMilliseconds : 0,
             completeUnixMilliseconds: request.completeUnixMilliseconds == 0
                 ? own : min(own, request.completeUnixMilliseconds))
-        let cursor = Cursor(request.sourceBookmark)
-        report.details?.sourceBookmark = member.node.state.allows(.takeoverAncestors) ? cursor : cursor?.withoutOrigin
-        if member.node.state.allows(.oneLock) {
-            report.details?.longestHoldMilliseconds = request.longestHoldMilliseconds
-        }
+        report.details?.sourceBookmark = Cursor(request.sourceBookmark)
+        report.details?.longestHoldMilliseconds = request.longestHoldMilliseconds
         return .step(attempt: attempt, number: number, .report(report))
     }
 

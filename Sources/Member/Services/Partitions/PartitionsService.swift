@@ -85,13 +85,12 @@ final class PartitionsService: Service {
     private func joining(_ message: PartitionMemberMessage?, lease: Int64, waits: Bool) throws(RequestError)
         -> PartitionCommand.Action
     {
-        guard var member = PartitionMember((message ?? PartitionMemberMessage()).encoded()) else {
+        guard let member = PartitionMember((message ?? PartitionMemberMessage()).encoded()) else {
             throw RequestError(
                 .invalidArgument,
                 "holdfast: a worker must have a name; name and zone can have \(PartitionLimits.textBytesMax) bytes, metadata \(PartitionLimits.metadataBytesMax) bytes, process \(PartitionLimits.processBytesMax) bytes, and the maximum weight is \(PartitionLimits.weightMax)"
             )
         }
-        if !self.member.node.state.allows(.updates) { member.process = [] }
         return waits ? .succeed(member, LeaseID(lease)) : .join(member, LeaseID(lease))
     }
 

@@ -32,6 +32,10 @@ struct ItemWaits {
         /// For each free item that has woken calls: how many it woke last time, and when it wakes the next ones.
         var announced: [[UInt8]: (calls: Int, until: Instant)] = [:]
         var timer: TimerID?
+        /// A search that continues in the next turn.
+        var paused: StoredQueue.Search?
+        /// Whether the line was stirred since that search began, so that it may have passed a free item.
+        var needsNewSearch = false
     }
 
     fileprivate var calls: [RequestID: Wait] = [:]
@@ -44,6 +48,11 @@ struct ItemWaits {
     fileprivate(set) var share = FairShare(limit: countMax)
 
     fileprivate mutating func stir(_ name: Line.Name) {
+        if lines[name]?.paused != nil { lines[name]?.needsNewSearch = true }
+        schedule(name)
+    }
+
+    fileprivate mutating func schedule(_ name: Line.Name) {
         if lines[name] != nil, isStirred.insert(name).inserted { stirred.append(name) }
     }
 }
@@ -113,15 +122,15 @@ extension QueuesService {
         guard let line = waits.lines[name] else { return }
         let queue = StoredQueue(name: name.queue, scope: name.scope, view: member.node.state.view)
         let (now, count) = (member.loop.now, min(line.calls.count + line.announced.count, Self.endedMax))
-        let free: (ids: [[UInt8]], otherKey: [UInt8]?)
-        do throws(RequestError) { free = try queue.freeItems(atMost: count) } catch {
-            for id in line.calls { forget(id)?.call.fail(error) }
-            return
-        }
+        let search = queue.search(atMost: count, after: line.paused)
+        waits.lines[name]?.paused = search.isPaused ? search : nil
+        guard !search.isPaused else { return waits.schedule(name) }
+        waits.lines[name]?.needsNewSearch = false
+        if line.needsNewSearch { waits.schedule(name) }
         var (response, next) = (WaitForItemResponse(), line.calls[...])
         var announced: [[UInt8]: (calls: Int, until: Instant)] = [:]
         response.header = member.header()
-        for id in free.ids where !next.isEmpty {
+        for id in search.free where !next.isEmpty {
             announced[id] = line.announced[id]
             guard announced[id].map({ $0.until <= now }) ?? true else { continue }
             let calls = min(announced[id].map { 2 * $0.calls } ?? 1, next.count, Self.endedMax)
@@ -129,7 +138,7 @@ extension QueuesService {
             for call in next.prefix(calls) { forget(call)?.call.respond(response.encoded()) }
             next = next.dropFirst(calls)
         }
-        if let key = free.otherKey ?? queue.keyBesideItems {
+        if let key = search.otherKey ?? queue.keyBesideItems {
             response.otherKey = key
             for id in next where waits.calls[id]?.reportsOtherKey == true {
                 forget(id)?.call.respond(response.encoded())

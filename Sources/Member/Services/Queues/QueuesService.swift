@@ -8,18 +8,15 @@ internal import MVCC
 internal import Protobuf
 internal import Replica
 
-/// holdfast.v1.Queues. A queue is ordinary keys, which clients on etcd and of earlier releases change themselves.
+/// holdfast.v1.Queues. A queue is ordinary keys, which producers write themselves.
 ///
 /// So each write is a plain transaction that ``StoredQueue`` prepares, and permissions, quotas, alarms and the audit
-/// log treat both alike. A retry may be prepared differently, and gets the first result. So a response is derived from
+/// log treat it like any other. A retry may be prepared differently, and gets the first result. So a response is derived from
 /// that result, never from the transaction.
 final class QueuesService: Service {
     unowned let member: ServiceHost
     var waits = ItemWaits()
 
-    /// The feature level that the service needs. At this level every member serves it, including the later calls of an
-    /// attempt.
-    private static let level = Feature.oneLock.level
     private static let failedItemsMax = 1_000
     /// The maximum number of extra writes that one call makes before its own.
     private static let stepsMax = 2 * QueueLayout.attemptsTakenBackMax
@@ -54,13 +51,8 @@ final class QueuesService: Service {
 
     private func stored(_ name: [UInt8]) -> StoredQueue { StoredQueue(name: name, view: member.node.state.view) }
 
-    /// Checks the feature level, the name and the ID. The level is current only after a linearizable read.
+    /// Checks the name and the ID.
     private func check(_ name: [UInt8], id: [UInt8] = []) throws(RequestError) {
-        guard member.node.state.featureLevel >= Self.level else {
-            throw RequestError(
-                .failedPrecondition,
-                "holdfast: this needs feature level \(Self.level): finish the upgrade of the cluster", .featureLevel)
-        }
         let folder = name + "/".utf8
         guard name.count + id.count < QueueLayout.keyBytesMax, QueueLayout.reservedSuffix(in: name) == nil,
             !SystemKeyspace.contains(folder), !folder.starts(with: FeedPosition.prefix),
@@ -107,24 +99,44 @@ final class QueuesService: Service {
 
     /// Proposes an entry even without a free item, because an earlier attempt with the same request ID may be in
     /// flight.
-    private func take(_ request: TakeItemRequest, _ call: Call, steps: Int) throws(RequestError) {
+    ///
+    /// - Parameter paused: the search so far, if many keys that are no items come first.
+    private func take(_ request: TakeItemRequest, _ call: Call, steps: Int, after paused: StoredQueue.Search? = nil)
+        throws(RequestError)
+    {
         let queue = try readable(request.queue, ownIDs: request.ownIDs, call)
+        guard !member.isRetry(call) else { return try take([], from: queue, request, call, otherKey: nil) }
         // Skip the items that takes in flight will get.
         let skipped = min(max((takes[queue.name]?.count ?? 0) - QueueLayout.candidatesMax + 1, 0), 256)
-        var free: (ids: [[UInt8]], otherKey: [UInt8]?) = ([], nil)
-        if try !member.isRetry(call) { free = try queue.freeItems(atMost: skipped + QueueLayout.candidatesMax) }
-        let candidates = free.ids.suffix(QueueLayout.candidatesMax)
+        let search = queue.search(atMost: skipped + QueueLayout.candidatesMax, after: paused)
+        guard !search.isPaused else {
+            // Other calls are served during the read.
+            return member.list(call) { [unowned self] () throws(RequestError) in
+                try take(request, call, steps: steps, after: search)
+            }
+        }
+        if steps == 0, case let leftovers = queue.leftoverCounts(before: search.free.first), !leftovers.isEmpty {
+            return try step(queue.removing(leftovers), call) { [unowned self] _ throws(RequestError) in
+                try take(request, call, steps: 1)
+            }
+        }
+        let candidates = search.free.suffix(QueueLayout.candidatesMax)
         if let id = candidates.first, queue.hasRecordsOfEarlierItem(id), steps < Self.stepsMax {
             let advice = " (an item has the ID of a failed item: retry or discard that one)"
             return try step(queue.removingRecordsOfEarlierItem(id, newID: Self.newID()), call, advice: advice) {
                 [unowned self] _ throws(RequestError) in try take(request, call, steps: steps + 1)
             }
         }
-        let transaction = queue.taking(
-            Array(candidates.prefix { !queue.hasRecordsOfEarlierItem($0) }), mark: request.mark,
-            lease: LeaseID(request.lease))
+        let ids = Array(candidates.prefix { !queue.hasRecordsOfEarlierItem($0) })
+        try take(ids, from: queue, request, call, otherKey: search.otherKey)
+    }
+
+    private func take(
+        _ candidates: [[UInt8]], from queue: StoredQueue, _ request: TakeItemRequest, _ call: Call, otherKey: [UInt8]?
+    ) throws(RequestError) {
+        let transaction = queue.taking(candidates, mark: request.mark, lease: LeaseID(request.lease))
         try member.write(.transaction(transaction), requested: request, call) {
-            [unowned self, scope = queue.scope, otherKey = free.otherKey] outcome throws(RequestError) in
+            [unowned self, scope = queue.scope] outcome throws(RequestError) in
             _ = try outcome.success()
             try respond(to: request, call, after: outcome, in: scope, otherKey: otherKey ?? [])
         }
@@ -140,7 +152,8 @@ final class QueuesService: Service {
         let revision = outcome.revision
         queue.scope = scope
         response.header = member.header(revision)
-        response.more = (try? queue.freeItems(atMost: 1))?.ids.isEmpty != true
+        // If this search pauses, the worker calls Wait, which completes it.
+        response.more = !queue.search(atMost: 1).free.isEmpty
         response.otherKey = otherKey
         guard let id = queue.id(markedWith: request.mark, by: LeaseID(request.lease), member.node.state.leases),
             queue.header(.taken, id)?.modified == revision
@@ -179,10 +192,9 @@ final class QueuesService: Service {
                 "holdfast: give an action, and the id and token of the attempt. Only COMPLETE takes a transaction, without comparisons and without a second branch"
             )
         }
-        // Completing or releasing an item needs no linearizable read. A member that has applied the take also knows the
-        // feature level.
+        // Completing or releasing an item needs no linearizable read at a member that has applied the take.
         guard request.token > 0, member.node.state.revision.number >= request.token, request.action != .giveBack,
-            request.action != .fail, member.node.state.featureLevel >= Self.level
+            request.action != .fail
         else {
             return member.read(call) { [unowned self] () throws(RequestError) in
                 try finish(request, writing: writes?.success ?? [], call)
@@ -250,12 +262,29 @@ final class QueuesService: Service {
 
     private func retry(_ request: RetryItemRequest, _ call: Call) throws(RequestError) {
         member.read(call) { [unowned self] () throws(RequestError) in
+            guard !request.leftovers else { return try removeLeftovers(request, call, from: []) }
             try check(request.queue, id: request.id)
             try member.write(.transaction(removal(request)), requested: request, call) {
                 [unowned self] outcome throws(RequestError) in
                 try conclude(request, Self.hasSucceeded(try outcome.success()), outcome, call, steps: 0)
             }
         }
+    }
+
+    /// Reads and deletes one page at a time. The last page is the call's own write.
+    private func removeLeftovers(_ request: RetryItemRequest, _ call: Call, from start: [UInt8]) throws(RequestError) {
+        let queue = try readable(request.queue, ownIDs: request.ownIDs, call)
+        let page = queue.leftovers(from: start, withMarks: !request.discard)
+        guard let next = page.next else {
+            return try member.write(.transaction(queue.removing(page.found)), requested: request, call) {
+                [unowned self] outcome throws(RequestError) in try respond(outcome, call)
+            }
+        }
+        let proceed: () throws(RequestError) -> Void = { [unowned self] () throws(RequestError) in
+            try removeLeftovers(request, call, from: next)
+        }
+        guard !page.found.isEmpty else { return member.read(call, proceed) }
+        try step(queue.removing(page.found), call) { _ throws(RequestError) in try proceed() }
     }
 
     private func removal(_ request: RetryItemRequest) -> Transaction {

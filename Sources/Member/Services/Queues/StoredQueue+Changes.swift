@@ -126,6 +126,19 @@ extension StoredQueue {
         return change(attempt, [unlessReplaced(attempt, operations)])
     }
 
+    // MARK: Leftovers
+
+    func removing(_ leftovers: Leftovers) -> Transaction {
+        let counts = leftovers.counts.map { id in
+            let isMissing = [Folder.items, .failed].map { compare($0, id, .equal, .version(0)) }
+            return Transaction(comparisons: isMissing, success: delete(id, in: .attempts))
+        }
+        let marks = leftovers.marks.map { id in
+            Transaction(comparisons: [unchanged(.taken, id)], success: delete(id, in: .taken))
+        }
+        return Transaction(success: (counts + marks).map { .transaction($0) })
+    }
+
     // MARK: Failed items
 
     /// The folder with the record of a failure; nil if there is none.

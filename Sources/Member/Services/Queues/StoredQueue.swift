@@ -1,5 +1,4 @@
 internal import Coordination
-internal import GRPC
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import MVCC
@@ -27,6 +26,8 @@ struct StoredQueue {
     /// The keys that one call reads in each folder.
     static let keysMax = 5_000
     private static let searchPageKeys = 32
+    private static let shownIDBytesMax = 200
+    private static let shownKeysMax = 10
     /// A page of failed items ends with the item that exceeds this.
     private static let failedBytesMax = 512 << 10
 
@@ -85,30 +86,39 @@ struct StoredQueue {
 
     // MARK: Free items
 
-    /// The oldest free items, and the first key found on the way that is not an item.
-    func freeItems(atMost countMax: Int) throws(RequestError) -> (ids: [[UInt8]], otherKey: [UInt8]?) {
-        var (ranges, free, other, left) = ([itemIDs], [[UInt8]](), [UInt8]?.none, Self.keysMax)
-        while free.count < countMax, let ids = ranges.popLast() {
-            guard left > 0 else {
-                if !free.isEmpty { break }
-                throw RequestError(
-                    .invalidArgument,
-                    "holdfast: more than \(Self.keysMax) keys that are no items lie before the next item of the queue; move them",
-                    .split)
-            }
+    /// A search for the oldest free items. It reads a limited number of keys at a time, and can continue in a later
+    /// view.
+    struct Search {
+        /// The IDs that are left to read, the first range last.
+        fileprivate var ranges: [ItemIDs]
+        fileprivate(set) var free: [[UInt8]] = []
+        /// The first key found on the way that is not an item.
+        fileprivate(set) var otherKey: [UInt8]?
+
+        /// Whether the search has reached its limit of keys before it found a free item.
+        var isPaused: Bool { free.isEmpty && !ranges.isEmpty }
+    }
+
+    /// - Parameter paused: an earlier search, to continue it.
+    func search(atMost countMax: Int, after paused: Search? = nil) -> Search {
+        var search = paused ?? Search(ranges: [itemIDs])
+        var left = Self.keysMax
+        while search.free.count < countMax, left > 0, let ids = search.ranges.popLast() {
             let found = page(.items, ids, limit: Self.searchPageKeys)
             left -= Self.searchPageKeys
-            other = other ?? found.others.first
-            for id in found.ids where free.count < countMax && header(.taken, id) == nil {
-                if fitsIntoToken(id) { free.append(id) } else { other = other ?? id }
+            var other = found.others.first
+            for id in found.ids where search.free.count < countMax && header(.taken, id) == nil {
+                if fitsIntoToken(id) { search.free.append(id) } else { other = other ?? id }
             }
+            search.otherKey = search.otherKey ?? other.map(shownKey)
             guard let next = found.next, ids.contains(next), case let rest = ItemIDs(start: next, end: ids.end),
-                free.count < countMax, mayHaveFreeItems(rest)
+                search.free.count < countMax, mayHaveFreeItems(rest)
             else { continue }
             // Free items usually follow each other.
-            ranges += free.isEmpty ? rest.split(at: rest.boundaries).filter(mayHaveFreeItems).reversed() : [rest]
+            search.ranges +=
+                search.free.isEmpty ? rest.split(at: rest.boundaries).filter(mayHaveFreeItems).reversed() : [rest]
         }
-        return (free, other.map(shownKey))
+        return search
     }
 
     /// With more marks than items, items were deleted while they were taken, and the counts prove nothing.
@@ -130,7 +140,7 @@ struct StoredQueue {
             .compactMap { page(.items, $0, limit: Self.searchPageKeys).others.first }.first.map(shownKey)
     }
 
-    private func shownKey(_ id: [UInt8]) -> [UInt8] { key(.items, Array(id.prefix(200))) }
+    private func shownKey(_ id: [UInt8]) -> [UInt8] { key(.items, Array(id.prefix(Self.shownIDBytesMax))) }
 
     /// The item that a lease has taken with this mark.
     func id(markedWith mark: [UInt8], by lease: LeaseID, _ leases: LeaseTable) -> [UInt8]? {
@@ -139,12 +149,71 @@ struct StoredQueue {
             .first(where: isReadable)
     }
 
+    // MARK: Leftovers
+
+    /// Records that no worker would visit again.
+    struct Leftovers {
+        /// The most that one transaction deletes.
+        static let countMax = 32
+
+        /// The IDs of attempt counts whose items were deleted by hand.
+        var counts: [[UInt8]] = []
+        /// The IDs of marks without a lease. `make-mirror` copies no leases, so those items would never come back.
+        var marks: [[UInt8]] = []
+
+        var isEmpty: Bool { counts.isEmpty && marks.isEmpty }
+    }
+
+    /// The leftover counts before the oldest free item, or all if no item is free.
+    ///
+    /// Each item there is taken or has failed. So a range is read only if it has more counts than such items.
+    func leftoverCounts(before oldest: [UInt8]?) -> Leftovers {
+        var ranges = [ItemIDs(start: itemIDs.start, end: oldest ?? itemIDs.end)].filter(hasSpareCounts)
+        var leftovers = Leftovers()
+        var left = Self.keysMax
+        while leftovers.isEmpty, left > 0, let ids = ranges.popLast() {
+            let found = page(.attempts, ids, limit: Leftovers.countMax)
+            left -= Leftovers.countMax
+            leftovers.counts = found.ids.filter(isLeftoverCount)
+            guard let next = found.next, ids.contains(next) else { continue }
+            let rest = ItemIDs(start: next, end: ids.end)
+            ranges += rest.split(at: rest.boundaries).filter(hasSpareCounts).reversed()
+        }
+        return leftovers
+    }
+
+    /// One page of all leftovers, and where the next one begins.
+    func leftovers(from start: [UInt8], withMarks: Bool) -> (found: Leftovers, next: [UInt8]?) {
+        let page = pages([.attempts, .taken], from: start, limit: 16 * Leftovers.countMax)
+        let counts = page.ids[0].filter(isLeftoverCount)
+        let marks = withMarks ? page.ids[1].filter(isLeftoverMark) : []
+        let next = Set(counts + marks).sorted(by: KeyRange.precedes).dropFirst(Leftovers.countMax).first ?? page.next
+        let part = ItemIDs(end: next)
+        return (Leftovers(counts: counts.filter(part.contains), marks: marks.filter(part.contains)), next)
+    }
+
+    private func hasSpareCounts(_ ids: ItemIDs) -> Bool {
+        guard ids.contains(ids.start), case let count = view.count(range(.attempts, ids)), count > 0 else {
+            return false
+        }
+        return count > view.count(range(.taken, ids)) + view.count(range(.failed, ids))
+    }
+
+    private func isLeftoverCount(_ id: [UInt8]) -> Bool {
+        isReadable(id) && [Folder.items, .taken, .failed].allSatisfy { header($0, id) == nil }
+    }
+
+    private func isLeftoverMark(_ id: [UInt8]) -> Bool {
+        guard let mark = view.get(key(.taken, id)) else { return false }
+        return mark.lease == LeaseID.none && mark.value != QueueLayout.failedMark
+    }
+
     // MARK: Pages
 
     /// Returns pages of several folders that cover the same IDs, so that no item is on two pages. They end at the
     /// lowest last ID among the folders that have more.
     private func pages(_ folders: [Folder], from start: [UInt8], limit: Int)
-        -> (ids: [[[UInt8]]], otherKeys: Int, next: [UInt8]?)
+        -> (ids: [[[UInt8]]], otherKeys: [[UInt8]], next: [UInt8]?)
     {
         let found = folders.map { folder in
             let all = folder == .items ? readableIDs : ItemIDs()
@@ -152,7 +221,9 @@ struct StoredQueue {
             return page(folder, ItemIDs(start: first, end: all.end), limit: limit)
         }
         let shared = ItemIDs(end: found.compactMap(\.next).min { $0.lexicographicallyPrecedes($1) })
-        let others = found.reduce(0) { $0 + $1.others.count(where: shared.contains) }
+        let others = zip(folders, found).flatMap { folder, page in
+            page.others.filter(shared.contains).map { key(folder, Array($0.prefix(Self.shownIDBytesMax))) }
+        }
         return (found.map { $0.ids.filter(shared.contains) }, others, shared.end)
     }
 
@@ -162,7 +233,9 @@ struct StoredQueue {
         var status = QueueStatusResponse()
         status.waiting = UInt64(ids[0].count - taken.count)
         status.taken = UInt64(taken.count { !inPlace.contains($0) })
-        (status.failed, status.otherKeys) = (UInt64(ids[1].count + inPlace.count), UInt64(otherKeys))
+        status.failed = UInt64(ids[1].count + inPlace.count)
+        status.otherKeys = UInt64(otherKeys.count)
+        status.firstOtherKeys = Array(otherKeys.prefix(Self.shownKeysMax))
         status.next = next ?? []
         return status
     }

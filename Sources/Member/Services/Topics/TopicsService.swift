@@ -36,16 +36,7 @@ final class TopicsService: Service {
                 try write(.update(try Topic(named: request.topic), update), with: [], call)
             },
             Route(.topicsCommit) { [self] request, call throws(RequestError) in
-                let command = TopicCommand.commit(try commit(request))
-                guard try lacks(request.seen) else { return try write(command, with: request.transaction, call) }
-                // Check again after a linearizable read, because this member may only be behind.
-                member.read(call) { [unowned self] () throws(RequestError) in
-                    guard try !lacks(request.seen) else {
-                        throw RequestError(
-                            RegistryError(.offsetGone, TimeRequest.otherHistoryMessage), .otherHistory)
-                    }
-                    try write(command, with: request.transaction, call)
-                }
+                try write(.commit(try commit(request)), with: request.transaction, call)
             },
             Route(.topicsDelete) { [self] request, call throws(RequestError) in
                 try write(.delete(try Topic(named: request.topic)), with: request.transaction, call)
@@ -68,13 +59,6 @@ final class TopicsService: Service {
 
     private func write(_ command: TopicCommand, with transaction: [UInt8], _ call: Call) throws(RequestError) {
         try member.write(.registry(.topic(command), member.attachedTransaction(transaction)), call)
-    }
-
-    /// Whether this history lacks what the client has seen. For the libraries of 0.3.0, which send no cursor.
-    private func lacks(_ seen: TimeRequest?) throws(RequestError) -> Bool {
-        guard let seen, let bookmark = try seen.parsedBookmark() else { return false }
-        let state = member.node.state
-        return state.lacks(bookmark, orLater: (Revision(seen.revision), seen.term)) || state.isUnrelated(to: bookmark)
     }
 
     private func commit(_ request: CommitRequest) throws(RequestError) -> TopicCommit {

@@ -153,7 +153,7 @@ final class UniqueService: Service {
             }
             // Clients without permission to claim the values must not learn what is defined for them.
             try member.requireWritable(request.changes.map { $0.subject(in: view) }, call)
-            guard try member.isRetry(call) else { throw RequestError(rejection) }
+            guard member.isRetry(call) else { throw RequestError(rejection) }
             // This is a retry whose first attempt ran under another policy. Propose an empty change, which returns the
             // stored result of that attempt.
             try member.write(.registry(.unique(.change([])), nil), requested: request, call)

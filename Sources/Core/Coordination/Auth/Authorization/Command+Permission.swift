@@ -64,7 +64,7 @@ extension Command {
         }
     }
 
-    /// Whether this administrative command may have fencing tokens (``Feature/fencedAdministration``). It takes no
+    /// Whether this administrative command may have fencing tokens. It takes no
     /// request ID.
     public var isFencedAdministration: Bool {
         switch self {
