@@ -21,7 +21,7 @@ public struct AuditedRange: DescribedMessage {
     /// Records up to this time were deleted before their age, for lack of room; 0 if none is missing.
     public var lostThroughUnixMilliseconds: UInt64 = 0
     /// Only in requests: what an existing range keeps, as a sum of 1 for `milliseconds`, 2 for `bytes` and 4 for `values`.
-    /// From level 7 a new range takes these from the range around it.
+    /// A new range takes these from the range around it.
     public var kept: UInt64 = 0
 
     public init() {}

@@ -50,7 +50,7 @@ public struct WaitForErasureRequest: DescribedMessage {
 /// holdfast.v1.Erasure.
 extension AnyMethod {
     /// Begins a physical compaction, which the cluster then completes. The revision may be compacted already.
-    /// If it has deleted keys, the next one is the oldest that stays. Needs feature level 7.
+    /// If it has deleted keys, the next one is the oldest that stays.
     public static let erasureErase = Method<EraseRequest, ErasureStatus>(
         "/holdfast.v1.Erasure/Erase", .unary, json: .standard, page: .none,
         access: .root, effect: .plainWrite, needs: [.write])

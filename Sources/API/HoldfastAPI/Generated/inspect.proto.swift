@@ -56,7 +56,7 @@ public struct ClusterOverview: DescribedMessage {
     public var writeOutage: Bool = false
     /// Why leadership was transferred to the present leader; empty if it was elected without a transfer.
     public var leaderReason: String = ""
-    /// The member has followed `exact` of the request. Release 0.3.0 does not.
+    /// The member has followed `exact` of the request.
     public var exact: Bool = false
     /// With `exact`: not empty while a member has not reported or caught up, or knows no leader. Repeat the request with this as its `from`, for a few seconds.
     public var next: [UInt8] = []
@@ -197,7 +197,7 @@ public struct MemberReport: DescribedMessage {
     public var peerURLs: [String] = []
     /// The peers that it reaches at a URL from before a member update: for each the ID in hexadecimal digits, a space and that URL.
     public var formerURLs: [String] = []
-    /// The sender's clock in nanoseconds; 0 from release 0.3.0.
+    /// The sender's clock in nanoseconds.
     public var sentAt: UInt64 = 0
     /// The last `sent_at` that the sender has received from the receiver of this report.
     public var echo: UInt64 = 0
@@ -361,8 +361,7 @@ public struct LockListing: DescribedMessage {
     public var locks: [ListedLock] = []
     /// Empty at the end of the list.
     public var next: [UInt8] = []
-    /// Only from members of 0.3.0: there are too many leases to find all locks and elections of etcd's API.
-    public var incomplete: Bool = false
+    /// Earlier releases have used the number 4.
     /// For people: each deadlock with a lock that the request names, with the command that ends it. Only on the first page.
     public var deadlocks: [String] = []
     /// How long locks, elections, partitions and items still wait after a restore or a takeover.
@@ -377,7 +376,6 @@ public struct LockListing: DescribedMessage {
         .header(\.header),
         .messages(2, "locks", \.locks),
         .bytes(3, "next", \.next),
-        .bool(4, "incomplete", \.incomplete),
         .strings(5, "deadlocks", \.deadlocks),
         .uint64(6, "recovery_milliseconds", \.recoveryMilliseconds),
         .uint64(7, "leases_waiting_for_etcd", \.leasesWaitingForEtcd),

@@ -65,7 +65,7 @@ public struct AcquireResponse: DescribedMessage {
 public struct PlaceRequest: DescribedMessage {
     public var name: String = ""
     public var token: Int64 = 0
-    /// In place of name: all locks of a request to Take, or its election. These and the next two fields need feature level 7.
+    /// In place of name: all locks of a request to Take, or its election.
     public var names: [String] = []
     public var election: [UInt8] = []
     /// For Release: the delay of a holder begins, as at the end of its lease.
@@ -176,7 +176,7 @@ public struct KeepLockRequest: DescribedMessage {
     /// From now on, up to 31 days. It also passes in an outage, by the leader's time of day: the next Acquire shortens it.
     /// With 0 the minimum time and delay of this token end, unless it is shared; with the token 0, all those of the lock.
     public var milliseconds: UInt64 = 0
-    /// In place of name, to end the delay of an election. Needs feature level 7.
+    /// In place of name, to end the delay of an election.
     public var election: [UInt8] = []
 
     public init() {}
@@ -325,16 +325,16 @@ extension AnyMethod {
     public static let locksKeep = Method<KeepLockRequest, PlaceResponse>(
         "/holdfast.v1.Locks/Keep", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: [.write])
-    /// Joins the queues of up to 16 locks, or an election, in one entry. It can also grant the lease, and wait. Needs feature level 7.
+    /// Joins the queues of up to 16 locks, or an election, in one entry. It can also grant the lease, and wait.
     public static let locksTake = Method<TakeRequest, TakeResponse>(
         "/holdfast.v1.Locks/Take", .waiting, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: [.write])
     /// Makes the tokens of a lease stale, and rejects its renewals. What it holds passes on when its client revokes it, or when it runs out.
-    /// A lease that holds no lock, leadership, partition or item is revoked at once. Needs feature level 7.
+    /// A lease that holds no lock, leadership, partition or item is revoked at once.
     public static let locksBreak = Method<BreakRequest, BreakResponse>(
         "/holdfast.v1.Locks/Break", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: [.write])
-    /// Ends the wait for former holders after a restore, a takeover or a migration. Needs feature level 7.
+    /// Ends the wait for former holders after a restore, a takeover or a migration.
     public static let locksFinishRecovery = Method<FinishRecoveryRequest, PlaceResponse>(
         "/holdfast.v1.Locks/FinishRecovery", .unary, json: .standard, page: .none,
         access: .root, effect: .conditionalWrite, needs: [.write])

@@ -118,21 +118,12 @@ extension OutcomeResponse {
 }
 
 /// Requests the cluster time, which determines when request IDs with an expiry expire.
+/// Earlier releases have used the numbers 1 to 3.
 public struct TimeRequest: DescribedMessage {
-    /// For the libraries of 0.3.0: that of an earlier response. Other clients send the metadata history-cursor with their calls.
-    public var bookmark: String = ""
-    /// For a stream: the revision and the term in the last header that it has received since the bookmark.
-    public var revision: Int64 = 0
-    public var term: UInt64 = 0
-
     public init() {}
 
     public static let name = "holdfast.v1.TimeRequest"
-    public static let fields: MessageFields<Self> = [
-        .string(1, "bookmark", \.bookmark),
-        .int64(2, "revision", \.revision),
-        .uint64(3, "term", \.term),
-    ]
+    public static let fields: MessageFields<Self> = []
 }
 
 public struct TimeResponse: DescribedMessage {
@@ -143,18 +134,9 @@ public struct TimeResponse: DescribedMessage {
     public var history: UInt64 = 0
     /// The first history of this data, which restores keep. 0 for a cluster that began below feature level 6, or as a copy of another one.
     public var dataID: UInt64 = 0
-    /// After a restore with --keep-revisions: the history of the backup, and the revision up to which this one is the same.
-    /// After several such restores, the history of the request's bookmark. Otherwise 0.
-    public var previousHistory: UInt64 = 0
-    public var previousRevision: Int64 = 0
-    /// Names the member's state, for a later request. Empty until the cluster has its history.
+    /// The cursor of the member's state. Empty until the cluster has its history.
     public var bookmark: String = ""
-    /// Whether this history, or that of its backup, has lost what the request names, because all disks went back to an earlier copy.
-    public var setBack: Bool = false
-    /// A stream that receives a change in a later term needs a new bookmark.
-    public var bookmarkTerm: UInt64 = 0
-    /// Whether the request's bookmark is known to be neither of this history nor of one that restores have turned into it.
-    public var unrelated: Bool = false
+    /// Earlier releases have used the numbers 5, 6 and 8 to 10.
     /// The highest TTL plus delay with which anything was held. A copy of this cluster waits so long after it opens.
     public var longestHoldMilliseconds: UInt64 = 0
 
@@ -166,12 +148,7 @@ public struct TimeResponse: DescribedMessage {
         .uint64(2, "milliseconds", \.milliseconds),
         .uint64(3, "history", \.history),
         .uint64(4, "data_id", \.dataID),
-        .uint64(5, "previous_history", \.previousHistory),
-        .int64(6, "previous_revision", \.previousRevision),
         .string(7, "bookmark", \.bookmark),
-        .bool(8, "set_back", \.setBack),
-        .uint64(9, "bookmark_term", \.bookmarkTerm),
-        .bool(10, "unrelated", \.unrelated),
         .uint64(11, "longest_hold_milliseconds", \.longestHoldMilliseconds),
     ]
 }

@@ -200,7 +200,7 @@ public struct PartitionMemberMessage: DescribedMessage {
     /// joins so, with `wait` and a lease of its own that it does not renew. It gets no further partitions, and loses those that have to move
     /// without a recall.
     public var isAway: Bool = false
-    /// Its host and process ID, up to 512 bytes, which findings about stuck work show. A cluster stores it from feature level 7 on.
+    /// Its host and process ID, up to 512 bytes, which findings about stuck work show.
     public var process: String = ""
 
     public init() {}
@@ -669,12 +669,12 @@ extension AnyMethod {
     public static let partitionsLoads = Method<PartitionsRequest, PartitionLoadsResponse>(
         "/holdfast.v1.Partitions/Loads", .unary, json: .standard, page: .events,
         access: .byContents, effect: .read, needs: [.read])
-    /// Creates a group, or changes only the settings that the request names. Needs feature level 7.
+    /// Creates a group, or changes only the settings that the request names.
     public static let partitionsUpdate = Method<UpdatePartitionsRequest, PartitionsResponse>(
         "/holdfast.v1.Partitions/Update", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: [.write])
     /// Joins a consumer group as Join does, and creates it if it is missing. Fails with EXISTS if the group or its positions are of another
-    /// topic, key or number of partitions. The settings then have `consumers`, and Join fails. Needs feature level 7.
+    /// topic, key or number of partitions. The settings then have `consumers`, and Join fails.
     public static let partitionsConsume = Method<JoinConsumersRequest, PartitionsResponse>(
         "/holdfast.v1.Partitions/Consume", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: [.write])

@@ -184,6 +184,8 @@ public struct QueueStatusResponse: DescribedMessage {
     public var otherKeys: UInt64 = 0
     /// Empty on the last page.
     public var next: [UInt8] = []
+    /// Up to ten of the keys that other_keys counts. A long ID is cut after 200 bytes.
+    public var firstOtherKeys: [[UInt8]] = []
 
     public init() {}
 
@@ -195,6 +197,7 @@ public struct QueueStatusResponse: DescribedMessage {
         .uint64(4, "failed", \.failed),
         .uint64(5, "other_keys", \.otherKeys),
         .bytes(6, "next", \.next),
+        .byteStrings(7, "first_other_keys", \.firstOtherKeys),
     ]
 }
 
@@ -239,6 +242,11 @@ public struct RetryItemRequest: DescribedMessage {
     /// That of the listed failure; 0 for any.
     public var revision: Int64 = 0
     public var discard: Bool = false
+    /// In place of id: deletes the attempt counts of items that no longer exist.
+    /// Without discard it also deletes the marks that have no lease, so that their items come back.
+    public var leftovers: Bool = false
+    /// With leftovers: as in the request to Take.
+    public var ownIDs: Bool = false
 
     public init() {}
 
@@ -248,6 +256,8 @@ public struct RetryItemRequest: DescribedMessage {
         .bytes(2, "id", \.id),
         .int64(3, "revision", \.revision),
         .bool(4, "discard", \.discard),
+        .bool(5, "leftovers", \.leftovers),
+        .bool(6, "own_ids", \.ownIDs),
     ]
 }
 

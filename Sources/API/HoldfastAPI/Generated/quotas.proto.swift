@@ -95,7 +95,7 @@ extension AnyMethod {
     public static let quotasClear = Method<ClearTableRequest, PolicyResponse>(
         "/holdfast.v1.Quotas/Clear", .unary, json: .standard, page: .none,
         access: .root, effect: .plainWrite, needs: [.write])
-    /// Changes only the limits that the request names. A quota without limits is deleted. Needs the role root, and feature level 7.
+    /// Changes only the limits that the request names. A quota without limits is deleted. Needs the role root.
     public static let quotasUpdate = Method<UpdateQuotaRequest, PolicyResponse>(
         "/holdfast.v1.Quotas/Update", .unary, json: .standard, page: .none,
         access: .root, effect: .plainWrite, needs: [.write])

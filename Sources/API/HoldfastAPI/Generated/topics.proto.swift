@@ -159,8 +159,7 @@ public struct CommitRequest: DescribedMessage {
     public var change: CommitRequest.Change = .advance
     /// A fencing token, such as the create revision of a lock's key. After a commit with a token, lower ones are rejected (STALE_TOKEN).
     public var token: Int64 = 0
-    /// How far the subscription has come. If the cluster was set back since, the offset may name other messages (OFFSET_GONE).
-    public var seen: TimeRequest?
+    /// Earlier releases have used the number 6.
     /// With BATCH: the offset of the first message of the batch.
     public var first: Int64 = 0
     public var transaction: [UInt8] = []
@@ -174,7 +173,6 @@ public struct CommitRequest: DescribedMessage {
         .int64(3, "offset", \.offset),
         .enumeration(4, "change", "holdfast.v1.CommitRequest.Change", \.change),
         .int64(5, "token", \.token),
-        .message(6, "seen", \.seen),
         .int64(7, "first", \.first),
         .bytes(15, "transaction", \.transaction),
     ]
@@ -195,7 +193,7 @@ extension CommitRequest {
         /// Deletes the consumer.
         public static let forget = Self(rawValue: 2)
         /// Raises the offset past a batch that begins at `first`. Fails with EXISTS if the stored offset is above `first`, so the transaction
-        /// is never executed twice for a message. Needs feature level 7.
+        /// is never executed twice for a message.
         public static let batch = Self(rawValue: 3)
 
         public static var definedNumbers: ClosedRange<Int32> { 0...3 }
@@ -418,11 +416,11 @@ extension AnyMethod {
     public static let topicsDelete = Method<DeleteTopicRequest, DeleteTopicResponse>(
         "/holdfast.v1.Topics/Delete", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: [.write])
-    /// Creates a topic, or changes only the limits that the request names. Needs feature level 7.
+    /// Creates a topic, or changes only the limits that the request names.
     public static let topicsUpdate = Method<UpdateTopicRequest, UpdateTopicResponse>(
         "/holdfast.v1.Topics/Update", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: [.write])
-    /// Removes the payload of a message, also from the history. No offset changes. Needs the role root and feature level 7.
+    /// Removes the payload of a message, also from the history. No offset changes. Needs the role root.
     public static let topicsErase = Method<EraseMessageRequest, EraseMessageResponse>(
         "/holdfast.v1.Topics/Erase", .unary, json: .standard, page: .none,
         access: .root, effect: .conditionalWrite, needs: [.write])

@@ -1,11 +1,5 @@
 // The limits and special values of fields that both members and clients use.
 
-extension TimeRequest {
-    /// The error of a commit whose bookmark the cluster does not continue.
-    package static let otherHistoryMessage =
-        "the cluster was rebuilt or set back, and its data does not continue what this stream has delivered: read it again from the start"
-}
-
 extension ListedRevision {
     /// The maximum number of keys in each of the two lists.
     public static let keysMax = 5

@@ -33,7 +33,7 @@ extension ServiceHost {
     /// knows when it expires.
     public func note(_ certificate: UserCertificate) {
         let auth = node.state.auth
-        guard flags.recordsAccess, settings.authenticatesByCertificate, auth.isNewest(certificate),
+        guard !node.isBelowFloor, settings.authenticatesByCertificate, auth.isNewest(certificate),
             !auth.isOfNamesake(certificate), !auth.isRevoked(certificate.key),
             logins.noting.insert(certificate.user).inserted
         else { return }
