@@ -37,7 +37,6 @@ extension ServiceHost {
     /// Adds the user while authentication is enabled, and the origin if the audit log may need that.
     func attribute(_ envelope: inout CommandEnvelope, to call: Call) throws(RequestError) {
         if isAuthEnabled { envelope.principal = try principal(of: call) ?? Principal(UserName(""), at: .none) }
-        if !flags.recordsAccess { envelope.principal?.certificateKey = 0 }
         addOrigin(to: &envelope, of: call)
     }
 
@@ -59,7 +58,7 @@ extension ServiceHost {
         case .policy(.audit), .policy(.reclaim(.clear(.audit, _))): true
         case .auth, .policy(.quota), .policy(.updateQuota), .policy(.memberRequest),
             .policy(.reclaim(.clear(.tokens, _))):
-            flags.recordsAccess
+            true
         case .put, .deleteRange, .transaction, .revokeLease, .breakLease, .registry(_, .some),
             .registry(.hold(.leave), _), .registry(.key, _):
             flags.isAudited

@@ -119,7 +119,7 @@ final class AuditService: Service {
             atMost: member.slice(Int(request.limit == 0 ? Self.entriesMax : min(request.limit, Self.entriesMax))))
         var response = ReadAuditResponse()
         (response.header, response.next, response.audited) = (
-            member.header(), page.next ?? 0, request.access ? member.flags.recordsAccess : audit.covers(request.name)
+            member.header(), page.next ?? 0, request.access || audit.covers(request.name)
         )
         let ranges = request.access ? [] : audit.ranges(of: request.name, isExact: request.exact)
         response.lostThroughUnixMilliseconds = lostThrough(ranges)
