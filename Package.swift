@@ -33,7 +33,6 @@ let strict: [SwiftSetting] =
 
 extension Target {
     /// For code that runs seldom, or only calls optimised code. Optimising it would take three quarters of its build time.
-    /// In other modules such functions have the attribute `@_optimize(none)`.
     var unoptimised: Target { optimised("-Onone") }
 
     /// For code that no request to a member passes through. It builds faster this way.
@@ -145,7 +144,16 @@ let core = inFolder(
     [
         module("Raft", ["Determinism", "Bytes", "Identifiers"]),
         module("MVCC", ["Bytes"]),
-        module("Coordination", ["MVCC", "Bytes", "UnicodeNames"]).builtByFile,
+        module("OldRules"),
+        module("Registries", ["Bytes", "MVCC", "OldRules"]),
+        module("UserRules", ["Bytes", "MVCC", "Registries"]),
+        module("TopicRules", ["Bytes", "MVCC", "OldRules", "Registries"]),
+        module("NameRules", ["Bytes", "MVCC", "OldRules", "Registries", "TopicRules", "UnicodeNames"]),
+        module("PartitionRules", ["Bytes", "MVCC", "OldRules", "Registries", "TopicRules"]),
+        module(
+            "Coordination",
+            ["Bytes", "MVCC", "NameRules", "OldRules", "PartitionRules", "Registries", "TopicRules", "UserRules"]
+        ).builtByFile,
         module("Storage", ["Raft", "Bytes"]),
         module("Replica", ["Raft", "Storage", "Coordination", "MVCC", "Determinism", "Bytes"]),
     ])
@@ -166,28 +174,77 @@ let member = inFolder(
         ).unoptimised,
         module("EtcdFiles", ["Bytes", "Coordination", "EtcdAPI", "MVCC", "Protobuf"]),
         module(
-            "Services",
+            "ServiceCore",
             [
-                "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem",
-                "MVCC",
-                "Observability", "Protobuf", "Raft", "Reactor", "Replica", "Credentials", "ServerConfiguration", "TLS",
-                "EtcdFiles", "Storage",
+                "Bytes", "Coordination", "Credentials", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI",
+                "LinuxSystem", "MVCC", "Observability", "Protobuf", "Raft", "Reactor", "Replica", "ServerConfiguration",
+                "Storage", "TLS",
             ]
         ).builtByFile,
+        module(
+            "TopicServices",
+            ["Coordination", "EtcdAPI", "GRPC", "HoldfastAPI", "MVCC", "Protobuf", "Reactor", "Replica", "ServiceCore"]),
+        module(
+            "NameServices",
+            [
+                "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HoldfastAPI", "LinuxSystem", "MVCC",
+                "Protobuf", "Raft", "Reactor", "Replica", "ServerConfiguration", "ServiceCore",
+            ]),
+        module(
+            "PartitionServices",
+            [
+                "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HoldfastAPI", "MVCC", "Observability",
+                "Protobuf", "Raft", "Reactor", "Replica", "ServerConfiguration", "ServiceCore",
+            ]),
+        module(
+            "UserServices",
+            [
+                "Bytes", "Coordination", "Credentials", "Determinism", "EtcdAPI", "GRPC", "HoldfastAPI", "LinuxSystem",
+                "MVCC", "Protobuf", "Reactor", "Replica", "ServerConfiguration", "ServiceCore",
+            ]
+        ).unoptimised,
+        module(
+            "LockServices",
+            [
+                "Bytes", "Coordination", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI", "LinuxSystem",
+                "MVCC", "Protobuf", "Raft", "Reactor", "Replica", "ServerConfiguration", "ServiceCore",
+            ]),
+        module(
+            "OperatorServices",
+            [
+                "Bytes", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "GRPC", "HTTP2", "HoldfastAPI",
+                "LinuxSystem", "LockServices", "MVCC", "Observability", "Protobuf", "Raft", "Reactor", "Replica",
+                "ServerConfiguration", "ServiceCore",
+            ]
+        ).unoptimised,
+        module(
+            "Services",
+            [
+                "LockServices", "NameServices", "OperatorServices", "PartitionServices", "Raft", "Replica",
+                "ServiceCore", "TopicServices", "UserServices",
+            ]
+        ).unoptimised,
         module(
             "BackupArchive",
             ["Age", "Bytes", "Coordination", "LinuxSystem", "MVCC", "Observability", "Raft", "Replica"]
         )
         .optimisedForSize,
+        module("MemberDisk", ["LinuxSystem", "Observability", "Reactor", "Storage"]),
+        module(
+            "MemberSetup",
+            [
+                "Age", "BackupArchive", "Bytes", "Coordination", "Determinism", "EtcdFiles", "GRPC", "HTTP2",
+                "HoldfastAPI", "JSON", "LinuxSystem", "MVCC", "MemberDisk", "Observability", "PeerTransport", "Raft",
+                "Reactor", "Replica", "ServerConfiguration", "Services", "Storage", "TLS",
+            ]
+        ).unoptimised,
         module(
             "Server",
             [
-                "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "JSONAPI", "HPACK", "HTTP1",
-                "HTTP2",
-                "JSON", "LinuxSystem", "MVCC", "Observability", "Raft", "Reactor", "Replica", "ServerConfiguration",
-                "Services", "Storage", "TLS", "PeerTransport", "WebSocket", "YAML", "EtcdFiles", "HoldfastAPI",
-                "Protobuf",
-                "WebPage", "BackupArchive", "Age", "Guards",
+                "Age", "BackupArchive", "Bytes", "CZlib", "Coordination", "Determinism", "EtcdAPI", "GRPC", "Guards",
+                "HPACK", "HTTP1", "HTTP2", "HoldfastAPI", "JSON", "JSONAPI", "LinuxSystem", "MVCC", "MemberDisk",
+                "MemberSetup", "Observability", "PeerTransport", "Protobuf", "Raft", "Reactor", "Replica",
+                "ServerConfiguration", "Services", "Storage", "TLS", "WebPage", "WebSocket", "YAML",
             ]
         ).builtByFile,
     ])

@@ -11,7 +11,6 @@ public enum ServeProgram {
     ///
     /// Returns the exit code of the process: 0 after a requested stop,
     /// 1 after a failed start or another failure, 2 for invalid settings, 74 after a disk failure.
-    @_optimize(none)
     package static func run(
         arguments: [String], environment: [String: String], as dialect: ServeDialect = .holdfast,
         limits: MemberLimits = MemberLimits()
@@ -48,7 +47,6 @@ public enum ServeProgram {
         return 2
     }
 
-    @_optimize(none)
     package static func configurationFile(of request: SettingsRequest) throws(SettingsError) -> ConfigurationFile? {
         guard let file = request.configurationFile else { return nil }
         let bytes: [UInt8]?
@@ -63,7 +61,6 @@ public enum ServeProgram {
         return try ConfigurationFile(bytes, path: file.value)
     }
 
-    @_optimize(none)
     private static func serve(_ settings: ServerSettings, _ notes: [SettingsNote], _ limits: MemberLimits) -> Int32 {
         Signal.ignoreBrokenPipe()
         SHA256.prepare()
@@ -102,7 +99,6 @@ public enum ServeProgram {
     }
 
     /// Runs a member on the calling thread. Returns nil if it was asked to stop.
-    @_optimize(none)
     package static func serve(
         _ settings: ServerSettings, log: Logger, limits: MemberLimits = MemberLimits()
     ) -> StartError? {

@@ -10,9 +10,14 @@ import Testing
 
 @testable import ClientCommands
 @testable import Coordination
+@testable import PartitionRules
 @testable import Server
 @testable import ServerConfiguration
 @testable import Services
+@testable import UserServices
+@testable import OperatorServices
+@testable import LockServices
+@testable import TopicServices
 
 /// The tables of `limits.md` are generated from the constants that the code checks.
 @Suite struct LimitsPageTests {

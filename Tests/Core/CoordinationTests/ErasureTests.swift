@@ -4,6 +4,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import TopicRules
 
 @Suite struct ErasureTests {
     private var names = ClaimLog()

@@ -5,6 +5,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import Registries
 
 @Suite struct OneLockTests {
     private struct Cluster {

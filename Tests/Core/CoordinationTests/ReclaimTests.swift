@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import Registries
 
 @Suite("Tables make room") struct ReclaimTests {
     typealias Log = LeaseTests.Log

@@ -4,6 +4,8 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import TopicRules
+@testable import Registries
 
 extension LeaseTests.Log {
     /// A log in which a client's command deletes 2 keys, a sweep 3, and every group is large.

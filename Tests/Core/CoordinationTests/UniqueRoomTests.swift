@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import NameRules
 
 /// The number of claimed and reserved names, and how ended claims make room.
 @Suite struct UniqueRoomTests {

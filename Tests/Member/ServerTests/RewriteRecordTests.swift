@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Server
+@testable import MemberSetup
 
 /// When a member rewrites its files by itself.
 @Suite struct RewriteRecordTests {

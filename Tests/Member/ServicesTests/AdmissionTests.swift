@@ -9,6 +9,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 /// A call is allowed by the state on which it acts.
 @Suite struct AdmissionTests {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import ServerConfiguration
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct AutoCompactionTests {
     /// A store with this latest revision.

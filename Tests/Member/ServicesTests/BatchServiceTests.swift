@@ -10,6 +10,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct BatchServiceTests {
     private let member: MemberInMemory

@@ -5,6 +5,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct CallTokenTests {
     @Test("a token's text is its letters and its index")

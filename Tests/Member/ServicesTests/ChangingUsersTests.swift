@@ -13,6 +13,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 /// Calls that meet a change of users or roles.
 @Suite struct ChangingUsersTests {

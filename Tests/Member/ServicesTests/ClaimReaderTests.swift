@@ -6,6 +6,7 @@ import Testing
 
 @testable import HoldfastAPI
 @testable import Services
+@testable import NameServices
 
 @Suite struct ClaimReaderTests {
     @Test("a list looks at a limited number of claims that have ended, and continues behind them")

@@ -10,6 +10,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 /// Every method keeps a fencing token, a request ID and a minimum revision, or rejects the call.
 @Suite struct ConditionsTests {

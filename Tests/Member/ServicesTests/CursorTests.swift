@@ -10,6 +10,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct CursorTests {
     private func preparedMember() throws -> MemberInMemory {

@@ -4,6 +4,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct EncodedChangesTests {
     private func change(_ key: UInt8, at revision: Int64) -> Change {

@@ -4,6 +4,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct InputQueueTests {
     @Test("each write has its own command, whatever the lengths and cancellations", arguments: 0..<6)

@@ -2,6 +2,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct JoinedFieldsTests {
     private func fences(_ text: String) -> [String] {

@@ -9,6 +9,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct LargeResponseTests {
     private static let all = RangeRequest(key: [1], rangeEnd: [2])

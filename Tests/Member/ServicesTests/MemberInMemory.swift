@@ -13,6 +13,8 @@ import StorageTestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
+@testable import OperatorServices
 
 /// The services of a cluster of one member, on a simulated disk and without sockets. Nothing happens between calls of ``settle()``.
 final class MemberInMemory {

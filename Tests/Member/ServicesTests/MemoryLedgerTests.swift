@@ -7,6 +7,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct MemoryLedgerTests {
     private let ledger = MemoryLedger(limit: 256 << 20)

@@ -8,6 +8,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import UserServices
 
 @Suite struct PasswordQueueTests {
     private func job(_ session: UInt32, _ number: UInt64) -> PasswordQueue.Job {

@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import NameServices
 
 @Suite struct RandomCodeTests {
     @Test("codes have as many characters as are wanted, each of them as likely as the others")

@@ -5,6 +5,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct RangeStreamingTests {
     /// A store with `keys` keys, each written twice.

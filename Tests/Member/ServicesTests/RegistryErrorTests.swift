@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct RegistryRejectionTests {
     /// The maximum size of trailers that clients based on gRPC's own library accept.

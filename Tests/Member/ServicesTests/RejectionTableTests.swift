@@ -11,6 +11,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 /// Every method under every condition that can reject it. `RejectionTableWaysTests` has the ways in which a call can arrive.
 @Suite struct RejectionTableTests {

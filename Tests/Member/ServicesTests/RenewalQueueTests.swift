@@ -5,6 +5,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct RenewalQueueTests {
     private typealias Queue = RenewalQueue<Int, String>

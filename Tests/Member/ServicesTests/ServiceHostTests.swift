@@ -10,6 +10,8 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import OperatorServices
+@testable import ServiceCore
 
 /// Orders of events that tests over sockets cannot choose.
 @Suite struct ServiceHostTests {

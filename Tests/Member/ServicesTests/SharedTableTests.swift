@@ -8,6 +8,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite("No user fills a table for the others") struct SharedTableTests {
     private let member: MemberInMemory

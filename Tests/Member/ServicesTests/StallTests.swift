@@ -6,6 +6,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import OperatorServices
 
 private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
 

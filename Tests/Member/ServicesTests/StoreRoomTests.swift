@@ -7,6 +7,7 @@ import TestKit
 import Testing
 
 @testable import Services
+@testable import ServiceCore
 
 @Suite struct StoreRoomTests {
     private static let noSpace = RequestError(EtcdError.noSpace)

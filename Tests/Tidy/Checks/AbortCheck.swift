@@ -3,7 +3,7 @@ enum AbortCheck {
     private static let aborts = ["unreachable(", "invariant(", "fatalError(", "precondition", "assert("]
     private static let folders = ["Services", "Server/Clients", "Server/JSON", "Server/Health", "Server/Web"]
     /// It runs once, at the start.
-    private static let exempt = "Sources/Member/Services/ServiceTable.swift"
+    private static let exempt = "Sources/Member/ServiceCore/ServiceTable.swift"
 
     static func violations(in repository: Repository) -> [String] {
         repository.sources.flatMap { file in

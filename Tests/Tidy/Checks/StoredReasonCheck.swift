@@ -2,7 +2,7 @@
 ///
 /// The server's table lists them next to the text for users. If the state machine no longer writes the text of a row, a stored text was changed.
 enum StoredReasonCheck {
-    static let table = "Sources/Member/Services/Calls/StoredReason.swift"
+    static let table = "Sources/Member/ServiceCore/Calls/StoredReason.swift"
 
     static func violations(in repository: Repository) -> [String] {
         let sources = repository.sources.filter { $0.module == "Coordination" }.map(\.codeAndStrings)

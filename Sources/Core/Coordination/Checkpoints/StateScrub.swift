@@ -1,5 +1,6 @@
 internal import Bytes
 internal import MVCC
+internal import OldRules
 
 /// Computes one hash of a state as it was at a checkpoint, in slices. It covers what the entries did, the members and alarms and,
 /// as far as the checkpoint requires, leases, client requests and keys as they are in memory.

@@ -1,4 +1,5 @@
 internal import MVCC
+internal import OldRules
 
 extension CoordinationState {
     /// The error for a write with these fences; nil if all of them are valid.

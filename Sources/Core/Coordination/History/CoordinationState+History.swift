@@ -1,4 +1,5 @@
 internal import MVCC
+internal import OldRules
 
 /// Begins a history whose revisions, and so its fencing tokens, are higher than those of all earlier histories of the same data.
 ///

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import MVCC
+internal import OldRules
 
 /// The users, roles, quotas and audited ranges of a cluster. They are not keys, so no watch reports their changes.
 public struct AccessRules: Hashable, Sendable {

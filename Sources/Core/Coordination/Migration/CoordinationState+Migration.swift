@@ -1,4 +1,5 @@
 internal import MVCC
+internal import OldRules
 
 /// Applies the commands of a migration.
 ///

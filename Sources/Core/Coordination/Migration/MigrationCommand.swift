@@ -157,12 +157,6 @@ extension StoredVersion {
 }
 
 extension CommandReader {
-    mutating func revision(atLeast lowest: Revision) throws(Malformed) -> Revision {
-        let number = try signed()
-        guard (lowest.number...VersionedStore.revisionMax).contains(number) else { throw Malformed() }
-        return Revision(number)
-    }
-
     /// Reads leases up to the end of the command.
     fileprivate mutating func keyLeases() throws(Malformed) -> [KeyLease] {
         var leases: [KeyLease] = []

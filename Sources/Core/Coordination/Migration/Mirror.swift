@@ -1,5 +1,6 @@
 internal import Bytes
 public import MVCC
+internal import OldRules
 
 /// What `holdfast mirror` reports about once a second.
 public struct MirrorReport: Hashable, Sendable {

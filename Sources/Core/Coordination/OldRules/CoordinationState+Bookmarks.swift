@@ -1,3 +1,5 @@
+internal import OldRules
+
 extension CoordinationState {
     /// The cursor of this state, without an origin of its own. Nil until the history has an ID.
     public var bookmark: Cursor? {

@@ -1,4 +1,5 @@
 internal import MVCC
+internal import OldRules
 
 extension CoordinationState {
     /// Below ``OldFeature/takeoverHistory``.
@@ -32,4 +33,8 @@ extension CoordinationState {
         _ = store.delete(deleted, putting: restored, budget: &unlimited)
         return store.view
     }
+}
+
+extension CoordinationState {
+    func allows(_ feature: OldFeature) -> Bool { featureLevel >= feature.level }
 }

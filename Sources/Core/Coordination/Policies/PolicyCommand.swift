@@ -1,5 +1,6 @@
 internal import Bytes
 internal import MVCC
+internal import OldRules
 
 /// An operator's change of the rules for a part of the store.
 public enum PolicyCommand: Hashable, Sendable {

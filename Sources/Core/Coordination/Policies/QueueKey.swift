@@ -1,4 +1,5 @@
 internal import MVCC
+internal import OldRules
 
 /// A key with which a worker keeps track of an item `QUEUE/ID`. A worker must write some before it can delete the item,
 /// so these keys are exempt from quotas and NOSPACE.

@@ -1,5 +1,6 @@
 internal import Bytes
 public import MVCC
+internal import OldRules
 
 /// Frees memory in a table of the state. Members have different limits, so a log entry names what is removed.
 public enum Reclaim: Hashable, Sendable {

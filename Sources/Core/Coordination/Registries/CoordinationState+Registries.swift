@@ -174,3 +174,10 @@ extension RegistryCommand {
         }
     }
 }
+
+extension RegistryView {
+    /// The registries' changes that follow when some of their keys are deleted because leases have ended. These are puts of other keys.
+    func aftermath(of keys: [[UInt8]]) -> [PutOperation] {
+        delays(after: keys) + quarantines(after: keys) + partitionsLeft(by: keys)
+    }
+}

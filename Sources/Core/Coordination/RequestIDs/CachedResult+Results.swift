@@ -3,8 +3,6 @@ internal import MVCC
 
 /// Encodes the results of the store.
 extension [UInt8] {
-    mutating func append(signed integer: Int64) { appendVarint(UInt64(bitPattern: integer)) }
-
     private mutating func append(_ keyValues: [KeyValue]) {
         appendVarint(UInt64(keyValues.count))
         for keyValue in keyValues {

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import MVCC
+internal import OldRules
 
 /// A client's request that is being executed.
 struct PendingClientRequest: Sendable {

@@ -1,4 +1,5 @@
 internal import MVCC
+internal import OldRules
 
 /// Updates what follows from the keys after a write: leases, locks, deadlines, quotas, the audit log and the size of the registries' history.
 extension CoordinationState {

@@ -1,5 +1,6 @@
 internal import Bytes
 public import MVCC
+internal import OldRules
 
 /// The replicated state machine: a function of the entries that were applied, in their order, and of nothing else.
 ///

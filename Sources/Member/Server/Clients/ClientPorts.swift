@@ -52,7 +52,6 @@ final class ClientPorts: MemberPart {
         }
     }
 
-    @_optimize(none)
     private func listen(_ file: SocketFile, _ flag: String) throws(StartError) -> Listener {
         do throws(SystemError) {
             let address = try SocketFileKeeper.free(file.path)
@@ -71,7 +70,6 @@ final class ClientPorts: MemberPart {
         endpoint.isSecure ? member.process.certificates.clients : nil
     }
 
-    @_optimize(none)
     private func listenForHTTP(_ endpoint: Endpoint) throws(StartError) -> Listener {
         let flag = "--listen-client-http-urls"
         let address = try endpoint.socketAddress(flag)
@@ -81,7 +79,6 @@ final class ClientPorts: MemberPart {
     }
 
     /// Serves health and metrics on a separate port.
-    @_optimize(none)
     private func listenForProbes(_ endpoint: Endpoint) throws(StartError) -> Listener {
         let flag = "--listen-metrics-urls"
         let address = try endpoint.socketAddress(flag)

@@ -8,7 +8,6 @@ internal import JSON
 /// if an alarm were cleared in between, the second step would lack the read that it then needs.
 enum HealthEndpoints {
     /// The reads to make before the response; none if the result is known without them.
-    @_optimize(none)
     static func reads(for request: HTTP1Request, given facts: HealthFacts) -> [HealthRead] {
         guard isRead(request) else { return [] }
         switch Route(path: request.path) {
@@ -35,7 +34,6 @@ enum HealthEndpoints {
     }
 
     /// The response to the request; 404 for a path that is not one of these.
-    @_optimize(none)
     static func respond(
         _ request: HTTP1Request, given facts: HealthFacts, versions: VersionFacts
     ) -> HTTP1Response {
@@ -105,7 +103,6 @@ enum HealthEndpoints {
     }
 
     /// Why `/health` fails without a read; nil if a read must decide.
-    @_optimize(none)
     private static func healthFailure(_ request: HTTP1Request, _ facts: HealthFacts) -> String? {
         let excluded = request.queryValues("exclude")
         if let alarm = facts.alarms.first(where: { !excluded.contains($0.rawValue) }) {
@@ -125,7 +122,6 @@ enum HealthEndpoints {
         return .text(503, #"{"health":"false","reason":\#(quoted(failure))}"# + "\n")
     }
 
-    @_optimize(none)
     private static func report(
         _ checks: [HealthCheck], _ request: HTTP1Request, _ facts: HealthFacts
     ) -> HTTP1Response {

@@ -28,7 +28,6 @@ public struct HealthFacts: Hashable, Sendable {
     /// A read that the leader confirmed; nil when none was made.
     public var linearizableRead: ReadResult?
 
-    @_optimize(none)
     public init(
         hasLeader: Bool, isLearner: Bool = false, alarms: [Alarm] = [], diskFullReason: String? = nil,
         lossReason: String? = nil, serializableRead: ReadResult? = nil, linearizableRead: ReadResult? = nil
@@ -45,7 +44,6 @@ public struct HealthFacts: Hashable, Sendable {
 
 extension HealthFacts {
     /// NOSPACE of any member stops the writes of all. CORRUPT of another member does not affect this one.
-    @_optimize(none)
     static func alarms(_ raised: [Coordination.Alarm], concerning member: UInt64) -> [Alarm] {
         raised.compactMap { alarm in
             switch alarm.kind {

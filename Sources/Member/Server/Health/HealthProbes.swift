@@ -16,7 +16,6 @@ struct HealthProbes: MemberPart {
     /// Timeout of a probe's linearizable read.
     private static let probeTimeout: Duration = .seconds(5)
 
-    @_optimize(none)
     func serve(_ request: HTTP1Request, of session: HTTPSession) {
         var facts = self.facts()
         let reads = HealthEndpoints.reads(for: request, given: facts)
@@ -43,7 +42,6 @@ struct HealthProbes: MemberPart {
         }
     }
 
-    @_optimize(none)
     func facts() -> HealthFacts {
         let node = host.node
         var facts = HealthFacts(hasLeader: node.raft.leader != nil, isLearner: host.condition.isLearner)

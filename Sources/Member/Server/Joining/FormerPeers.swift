@@ -1,7 +1,4 @@
-internal import LinuxSystem
-internal import Observability
 internal import PeerTransport
-internal import Raft
 internal import Reactor
 internal import ServerConfiguration
 
@@ -20,7 +17,6 @@ final class FormerPeerListener {
     private let completion: (PeerIdentity?) -> Void
     private var timer: TimerID?
 
-    @_optimize(none)
     init(as origin: MemberIdentity, _ process: MemberProcess, completion: @escaping (PeerIdentity?) -> Void)
         throws(StartError)
     {
@@ -47,49 +43,5 @@ final class FormerPeerListener {
             links.close()
             completion(caller)
         }
-    }
-}
-
-/// The file that records that another cluster has this member's peer URL. With this file the member can only join.
-///
-/// A supervisor restarts the member again and again. Without the file, the former peers would sooner or later be down
-/// at such a start, and the member would found a second cluster.
-enum FormerPeersMarker {
-    static let name = "former-peers"
-
-    static func message(folder: String) -> String {
-        """
-        this member would be a cluster of its own, but members of another cluster have its peer URL, so it has probably lost its data; \
-        remove it from that cluster, add it again, and start it with an empty directory and --initial-cluster-state existing. \
-        If that cluster is no longer in use, stop its members, and delete \(folder)/\(name)
-        """
-    }
-
-    /// Throws if the folder has the mark.
-    static func check(in directory: borrowing Directory) throws(StartError) {
-        guard exists(in: directory) else { return }
-        throw StartError(message(folder: directory.path), code: 1)
-    }
-
-    @_optimize(none)
-    static func leave(in folder: String, _ log: Logger) {
-        do throws(SystemError) {
-            let directory = try Directory.open(folder)
-            try directory.open(name, .create).flush()
-            try directory.flush()
-        } catch {
-            log.error(
-                "cannot record that this member has former peers: do not start it again", ["error": .text("\(error)")])
-        }
-    }
-
-    static func remove(in directory: borrowing Directory) throws(SystemError) {
-        guard exists(in: directory) else { return }
-        try directory.remove(name)
-        try directory.flush()
-    }
-
-    private static func exists(in directory: borrowing Directory) -> Bool {
-        (try? directory.items())?.contains { $0.name == name } == true
     }
 }

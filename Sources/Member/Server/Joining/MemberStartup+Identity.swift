@@ -25,7 +25,6 @@ extension MemberStartup {
     /// Call this before anything of the log is read.
     ///
     /// The directory has precedence over the flags, which may be those of the first start or of any other time.
-    @_optimize(none)
     static func beginning(
         in directory: borrowing Directory, _ settings: ServerSettings, _ limits: MemberLimits, _ log: Logger
     ) throws(StartError) -> Beginning {
@@ -54,7 +53,6 @@ extension MemberStartup {
         return .known(origin)
     }
 
-    @_optimize(none)
     private static func storedOrigin(
         in directory: borrowing Directory, _ settings: ServerSettings, _ log: Logger
     ) throws(StartError) -> MemberIdentity {
@@ -103,7 +101,6 @@ extension MemberStartup {
 
     /// Compares what the log records about this member with its flags. The directory of another member is rejected.
     /// An address that the cluster does not know is reported with the command that changes it.
-    @_optimize(none)
     func checkFlags(against node: ReplicaNode, as origin: MemberIdentity) throws(StartError) {
         let id = origin.member
         // The opened log proves that a directory without this file is this member's.
@@ -150,7 +147,6 @@ extension MemberStartup {
     }
 
     /// Founds a cluster, unless a member of a running one dials this member's peer URL.
-    @_optimize(none)
     func foundAlone(as origin: MemberIdentity) {
         do throws(StartError) {
             listener = try FormerPeerListener(as: origin, process) { [unowned self] caller in
@@ -162,7 +158,6 @@ extension MemberStartup {
         }
     }
 
-    @_optimize(none)
     private func stop(calledBy caller: PeerIdentity) {
         log.error(
             "a member of a running cluster has dialed this member's peer URL",
@@ -171,7 +166,6 @@ extension MemberStartup {
         process.stop(.failed(code: 1, FormerPeersMarker.message(folder: process.folder)))
     }
 
-    @_optimize(none)
     private func found(as origin: MemberIdentity) {
         do throws(StartError) {
             let directory = try MemberProcess.openDirectory(process.folder)
@@ -183,7 +177,6 @@ extension MemberStartup {
     }
 
     /// Asks the other members for this member's identity, and continues when it is known.
-    @_optimize(none)
     func join() {
         log.info(
             "joining the cluster: requesting this member's ID from the other members",
@@ -201,7 +194,6 @@ extension MemberStartup {
         process.loop.schedule(after: .zero) { search.begin() }
     }
 
-    @_optimize(none)
     private func joined(_ origin: MemberIdentity) {
         do throws(SystemError) {
             let directory = try Directory.open(process.folder)
@@ -226,7 +218,6 @@ enum PeerURLComparison {
     private static let pause: Duration = .seconds(1)
 
     /// Call this before the loop runs, because it blocks while names are resolved.
-    @_optimize(none)
     static func check(_ settings: ServerSettings, _ log: Logger) throws(StartError) {
         let listed = settings.advertisePeerURLs
         guard let stated = settings.statedPeerURLs, Set(stated) != Set(listed) else { return }

@@ -38,7 +38,6 @@ final class PeerAddressSearch: MemberPart {
     var formerURLsInUse: [String] { peersAtFormerURL.map { member.formerURLs.line(of: $0.member) } }
 
     /// Records the former URLs that another member reports, and dials unreachable peers there too.
-    @_optimize(none)
     func note(formerURLsInUse lines: [String]) {
         for line in lines {
             guard let found = FormerPeerURLs.address(in: line[...]), !links.isLinked(to: found.member),
@@ -60,7 +59,6 @@ final class PeerAddressSearch: MemberPart {
 
     /// Probes the new URLs; call this once a second. A link is kept while it works, so it does not show whether the new
     /// URL works too.
-    @_optimize(none)
     func tryNewURLs() {
         responding.formIntersection(peersAtFormerURL)
         for peer in peersOnlyAtFormerURL where trials[peer] == nil {
@@ -74,7 +72,6 @@ final class PeerAddressSearch: MemberPart {
     }
 
     /// A peer could not be reached: the others may know its new address.
-    @_optimize(none)
     func begin() {
         let known = member.knownConfiguration
         guard lookup == nil, loop.now >= nextLookup else { return }
@@ -91,7 +88,6 @@ final class PeerAddressSearch: MemberPart {
     }
 
     /// If another member has a newer log, dials unreachable peers at the addresses in it.
-    @_optimize(none)
     private func follow(_ account: ClusterInfo) {
         let node = host.node
         let known = member.knownConfiguration

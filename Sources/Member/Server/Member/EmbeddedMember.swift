@@ -42,7 +42,6 @@ public final class EmbeddedMember {
     public var endpoint: String { address.description }
 
     /// Settings for a cluster of one member, with ports that the kernel chooses and timeouts that suit tests.
-    @_optimize(none)
     public static func settings(dataDirectory: String) -> ServerSettings {
         let nowhere = Endpoint(host: .ipv4(0x7F00_0001), port: 0)
         var settings = ServerSettings(name: "m0", dataDirectory: dataDirectory)
@@ -61,7 +60,6 @@ public final class EmbeddedMember {
     }
 
     /// Starts the member and waits until it serves clients, at most a minute: it may be a debug build on a busy machine.
-    @_optimize(none)
     public init(_ settings: ServerSettings) throws {
         let shared = shared
         thread = try SystemThread(name: "member") { Self.run(settings, shared) }
@@ -106,7 +104,6 @@ public final class EmbeddedMember {
         running.handle.post { member.value.leave(because: .terminate) }
     }
 
-    @_optimize(none)
     private static func run(_ settings: ServerSettings, _ shared: Shared) {
         let log = Logger(component: "member", now: { 0 }) { line in
             shared.state.withLock { $0.log += line }

@@ -22,7 +22,6 @@ extension MemberServer {
     private static let restoreAdvice =
         "; stop the members of the old cluster, and restore all members from the same backup, with the same flags"
 
-    @_optimize(none)
     static func makeLinks(of node: ReplicaNode, _ origin: MemberIdentity, _ process: MemberProcess) -> PeerLinks {
         let identity = PeerIdentity(
             cluster: origin.clusterID, member: origin.member, store: node.storeID, incarnation: node.incarnation,
@@ -35,7 +34,6 @@ extension MemberServer {
         }
     }
 
-    @_optimize(none)
     func openPeerPort() throws(StartError) {
         if StaleDirectoryMarker.exists(in: process.folder) { markOutdated(host.node.incarnation) }
         links.handler = self
@@ -66,7 +64,6 @@ extension MemberServer {
         return configuration
     }
 
-    @_optimize(none)
     func connectPeers(_ configuration: Configuration) {
         applyLinkFaults(in: configuration)
         changeFormerURLs { $0.follow(configuration.addresses.filter { $0.member != id }) }

@@ -77,7 +77,6 @@ final class MemberServer {
     }
 
     /// Starts the scheduled backups, and opens the ports.
-    @_optimize(none)
     func open() throws(StartError) {
         if let schedule = settings.backups {
             do throws(SystemError) {
@@ -186,7 +185,6 @@ final class MemberServer {
     private static let leavePollMilliseconds = 10
 
     /// Waits until another member is the leader, at most one election timeout, then closes the log.
-    @_optimize(none)
     private func closeWhenHandedOver(timeLimit: Int) {
         if host.node.raft.isLeader, timeLimit > 0, host.node.raft.configuration.voters.count > 1 {
             loop.schedule(after: .milliseconds(MemberServer.leavePollMilliseconds)) { [unowned self] in

@@ -89,7 +89,6 @@ struct MetricsPage: MemberPart {
         return text.bytes
     }
 
-    @_optimize(none)
     private func writeProblems(_ text: inout MetricsText) {
         text.begin(
             "holdfast_problems", .gauge,

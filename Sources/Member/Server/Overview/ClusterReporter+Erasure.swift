@@ -12,7 +12,6 @@ extension ClusterReporter {
     static let formerFilesPrefix = "before-"
 
     /// Adds what this member has rewritten, and its other copies.
-    @_optimize(none)
     func describeErasure(in report: inout MemberReport) {
         let covered = member.rewriter.record.covered
         (report.rewrittenErasure, report.rewrittenRevision) = (covered.erasure, covered.keys)

@@ -47,7 +47,6 @@ final class ClusterReporter: MemberPart {
     private static let reportFrame = FrameKind(rawValue: 19)
 
     /// Call this once a second.
-    @_optimize(none)
     func sendReports() {
         let node = host.node
         measureResources()
@@ -123,7 +122,6 @@ final class ClusterReporter: MemberPart {
         send(ownReport(host.node), to: member)
     }
 
-    @_optimize(none)
     func overview(_ request: InspectRequest, stuckWork: [Finding], isForRoot: Bool) -> ClusterOverview {
         var overview = ClusterOverview()
         let node = host.node
@@ -155,7 +153,6 @@ final class ClusterReporter: MemberPart {
         broadcast(report)
     }
 
-    @_optimize(none)
     func health(in rollCall: RollCall? = nil, stuckWork: [Finding]) -> ClusterHealth {
         let node = host.node
         let members = node.raft.configuration.members.map { describe($0, node, rollCall) }
@@ -183,7 +180,6 @@ final class ClusterReporter: MemberPart {
         host.name(of: member) ?? "member \(String(member.rawValue, radix: 16))"
     }
 
-    @_optimize(none)
     private func describe(_ member: MemberID, _ node: ReplicaNode, _ rollCall: RollCall?) -> ClusterHealth.Member {
         let published = member == id ? node.attributes : node.state.members[member.rawValue]
         var overview = MemberOverview()
@@ -219,7 +215,6 @@ final class ClusterReporter: MemberPart {
         return described
     }
 
-    @_optimize(none)
     private func ownReport(_ node: ReplicaNode) -> MemberReport {
         var report = MemberReport()
         (report.term, report.leader) = (node.raft.term.number, node.raft.leader?.rawValue ?? 0)
@@ -315,7 +310,6 @@ final class ClusterReporter: MemberPart {
 extension MemberReport {
     /// A member writes one report for all callers, so only the role root may see the topics and users that it names.
     /// Each problem stays, so `check` has the same exit code for every user.
-    @_optimize(none)
     fileprivate mutating func chooseTexts(forRoot isForRoot: Bool) {
         if !isForRoot, !usage.isEmpty { usage = "data that `holdfast check` names only for the role root" }
         for index in problems.indices where !problems[index].textForRoot.isEmpty {

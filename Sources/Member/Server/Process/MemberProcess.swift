@@ -41,7 +41,6 @@ final class MemberProcess {
     private var nextTrim = Instant(nanoseconds: 0)
 
     /// - Parameter waitsForClients: whether a gRPC client may take any time to read and to write, as in a test on a busy machine.
-    @_optimize(none)
     init(
         settings: ServerSettings, log: Logger, limits changes: MemberLimits = MemberLimits(),
         waitsForClients: Bool = false
@@ -202,7 +201,6 @@ final class MemberProcess {
 
     /// Stops the member with an explanation. Otherwise the kernel would kill the process without a message, at every
     /// start.
-    @_optimize(none)
     private func stopForMemory(limit: Int) {
         let source =
             settings.memoryLimit == .automatic ? "nine tenths of what the cgroup or machine has" : "--memory-limit"

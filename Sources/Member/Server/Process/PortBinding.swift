@@ -8,7 +8,6 @@ enum PortBinding {
     private static let bindTries = 20
     private static let bindPause: Duration = .milliseconds(50)
 
-    @_optimize(none)
     static func listening<Result>(
         at address: SocketAddress, _ flag: String, _ listen: () throws(SystemError) -> Result
     ) throws(StartError) -> Result {
@@ -29,7 +28,6 @@ enum PortBinding {
 }
 
 extension MemberProcess {
-    @_optimize(none)
     func listenForPeers(with links: PeerLinks) throws(StartError) {
         for endpoint in settings.listenPeerURLs {
             let address = try endpoint.socketAddress("--listen-peer-urls")
@@ -41,7 +39,6 @@ extension MemberProcess {
 }
 
 extension Endpoint {
-    @_optimize(none)
     func socketAddress(_ flag: String) throws(StartError) -> SocketAddress {
         switch SocketAddress.resolve(place) {
         case .success(let addresses):

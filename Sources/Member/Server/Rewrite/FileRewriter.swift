@@ -66,7 +66,6 @@ final class FileRewriter: MemberPart {
         return "its files have had compacted data for more than a day. It cannot rewrite them: \(lastFailure.reason)."
     }
 
-    @_optimize(none)
     func everySecond() {
         let (node, now) = (host.node, ScheduledBackups.unixSeconds)
         let erasedAt = node.state.lastErasure.map { Int64($0.unixNanoseconds / 1_000_000_000) }
@@ -105,7 +104,6 @@ final class FileRewriter: MemberPart {
             && !host.node.state.alarms.raised.contains { $0.alarm.kind == .corrupt }
     }
 
-    @_optimize(none)
     private func prepare() {
         attempts += 1
         let preparing = Phase.preparing(attempt: attempts, since: loop.now)

@@ -27,7 +27,6 @@ struct BackupCommand: Sendable {
     }
 
     /// Runs the program for the newest pending backup, and then for the oldest log files, until it is time to look for a new backup.
-    @_optimize(none)
     func storePending(in folder: ArchiveFolder, isCancelled: () -> Bool) -> Outcome {
         var outcome = Outcome()
         func store(_ name: String) -> Bool {
@@ -69,7 +68,6 @@ struct BackupCommand: Sendable {
     }
 
     /// Runs the program with the path of a file, waits for it, and kills what it leaves running. Returns why it failed, or nil.
-    @_optimize(none)
     private func run(_ name: String, in folder: ArchiveFolder, isCancelled: () -> Bool) -> String? {
         let outputName = name.contains(".log") ? Self.logOutputName : Self.outputName
         do {

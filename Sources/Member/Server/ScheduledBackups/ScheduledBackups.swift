@@ -69,7 +69,6 @@ final class ScheduledBackups {
     private var copy: SecondCopy?
     private var delaysSnapshotSince: Instant?
 
-    @_optimize(none)
     init(_ settings: BackupSettings, storeID: UInt64, of member: MemberServer) throws(SystemError) {
         (self.member, self.settings) = (member, settings)
         var folder = ArchiveFolder(in: settings.directory, member: member.settings.name, storeID: storeID)
@@ -86,7 +85,6 @@ final class ScheduledBackups {
     }
 
     /// Continues in this folder, or in its latest successor.
-    @_optimize(none)
     private func open(_ first: ArchiveFolder) {
         // The member may catch up while the folder is read.
         let ownEnd = member.host.node.raft.lastIndex.position
@@ -114,7 +112,6 @@ final class ScheduledBackups {
 
     /// Entries that only the folder has are usually at other members, unless all disks went back to an earlier copy.
     /// The cluster then reuses those indexes for other entries, which must not go into the same folder.
-    @_optimize(none)
     private func checkFolderIsNotAhead() {
         guard case .ahead(let end) = phase else { return }
         phase = .scanning
@@ -214,7 +211,6 @@ final class ScheduledBackups {
     }
 
     /// Writes the last entries. A disk that hangs delays the end of the process by at most three seconds.
-    @_optimize(none)
     func stop() {
         writeChunk()
         if member.host.node.raft.configuration.members == [member.id] { writeChunk(idleAt: Clocks.realtime()) }
@@ -237,7 +233,6 @@ final class ScheduledBackups {
     // MARK: The log
 
     /// Calls `completion` when the folder has the entries that are applied now, or they are in a gap.
-    @_optimize(none)
     func flushLog(then completion: @escaping () -> Void) {
         func flush() {
             collect()
@@ -374,7 +369,6 @@ final class ScheduledBackups {
         }
     }
 
-    @_optimize(none)
     private func save(_ state: CoordinationState) {
         let now = Self.unixSeconds
         collect()
@@ -432,7 +426,6 @@ final class ScheduledBackups {
         }
     }
 
-    @_optimize(none)
     private func saved(_ backup: ArchiveFolder.Backup, after nanoseconds: UInt64) {
         (metrics.failure, metrics.isBackupMissing) = (nil, false)
         stored.append(backup)
@@ -445,7 +438,6 @@ final class ScheduledBackups {
         hasNewDestination = false
     }
 
-    @_optimize(none)
     private func prune(recording destination: String? = nil) {
         let space = space(for: member.host.node.state)
         submit(to: backupThread) { [shared, folder, keep = settings.keep, period = schedule.period] in
@@ -471,7 +463,6 @@ final class ScheduledBackups {
         }
     }
 
-    @_optimize(none)
     private func storePending() {
         guard let commandThread, let command, !shared.isStopping.load(ordering: .relaxed),
             uploads.begin()

@@ -24,7 +24,6 @@ extension MemberServer {
     }
 
     /// For `check`. The leader knows the newest certificate of each user, and each member those that its clients still use.
-    @_optimize(none)
     func expiringCertificatesOfUsers(at now: Int64) -> [Finding] {
         guard process.certificates.clients != nil else { return [] }
         let soon = UInt64(clamping: now)..<UInt64(clamping: now + CertificateExpiry.warningSeconds)

@@ -15,7 +15,6 @@ enum PageRoute: Equatable {
     private static let callPrefix = "/ui/call"
 
     /// Nil for a path that does not belong to the page.
-    @_optimize(none)
     init?(_ path: String, _ routes: JSONRoutes) {
         guard path == "/" || path.hasPrefix("/ui/") else { return nil }
         if path == "/ui/events" {
@@ -33,7 +32,6 @@ enum PageRoute: Equatable {
     /// The fields of every response.
     ///
     /// - Parameter images: further sources of images. The page finds a member that runs by loading its icon.
-    @_optimize(none)
     static func fields(images: [String] = []) -> [HTTP1Field] {
         let policy = [
             "default-src 'none'", "script-src 'self'", "style-src 'self'", "connect-src 'self'",

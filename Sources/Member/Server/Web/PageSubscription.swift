@@ -26,7 +26,6 @@ struct PageSubscription {
 
     private(set) var calls: [Call] = []
 
-    @_optimize(none)
     init(_ request: HTTP1Request, _ json: JSONAPIServices) throws(JSONAPIError) {
         guard request.body.count <= Self.bodyBytesMax else {
             throw .invalid("the request is larger than \(Self.bodyBytesMax) bytes")
@@ -51,7 +50,6 @@ struct PageSubscription {
         guard !calls.isEmpty else { throw .invalid("the request names no method") }
     }
 
-    @_optimize(none)
     private static func members(of body: UnsafeRawBufferPointer) throws(JSONError) -> [(String, [UInt8])] {
         var reader = JSONReader(body)
         var members: [(String, [UInt8])] = []

@@ -13,7 +13,6 @@ struct WebPageServer: MemberPart {
 
     init(_ member: MemberServer) { (self.member, feeds) = (member, PageFeeds(member: member)) }
 
-    @_optimize(none)
     func serve(_ route: PageRoute, _ request: HTTP1Request, of session: HTTPSession) {
         do throws(JSONAPIError) {
             switch route {

@@ -4,6 +4,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import PartitionRules
 
 @Suite struct ConsumerGroupTests {
     private let topic: Topic

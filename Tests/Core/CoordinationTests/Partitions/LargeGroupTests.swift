@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import PartitionRules
 
 @Suite struct LargeGroupTests {
     private func log(_ partitions: Int, members: Int, _ adjust: (inout PartitionSettings) -> Void = { _ in }) throws

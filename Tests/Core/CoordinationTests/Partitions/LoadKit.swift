@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import PartitionRules
 
 /// A group that follows load, whose members report the loads of their keys and release at once.
 struct LoadModel {

@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import PartitionRules
 
 @Suite struct PartitionKeyTests {
     @Test(

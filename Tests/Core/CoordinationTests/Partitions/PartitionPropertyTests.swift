@@ -4,6 +4,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import PartitionRules
 
 /// Random changes of a group's members, checked against invariants that hold for every group.
 @Suite struct PartitionPropertyTests {

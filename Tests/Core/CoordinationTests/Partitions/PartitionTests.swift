@@ -4,6 +4,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import PartitionRules
 
 @Suite struct PartitionTests {
     @Test("a partition goes to another member once the first has given it up, and in a higher epoch")

@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Coordination
+@testable import PartitionRules
 
 /// The goals of balancing hold for ranges as for hashes, and if loads lag.
 @Suite struct RangeLoadTests {

@@ -15,6 +15,7 @@ import TimeTestKit
 @testable import Server
 @testable import ServerConfiguration
 @testable import Services
+@testable import UserServices
 
 /// Users and tokens on one member with real sockets. The error texts are compared with etcd elsewhere.
 @Suite("Users and tokens, over sockets", .ownThread, .ownTime(.seconds(600))) struct AuthServingTests {

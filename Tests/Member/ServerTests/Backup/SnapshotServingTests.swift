@@ -15,6 +15,7 @@ import TimeTestKit
 @testable import LocalCluster
 @testable import Server
 @testable import Services
+@testable import OperatorServices
 
 @Suite("Backups, over sockets and into directories", .ownTime(.seconds(600))) struct SnapshotServingTests {
     private static let timeLimit = Duration.testTimeout

@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Server
+@testable import MemberSetup
 
 @Suite struct AtomicDirectorySwapTests {
     private static let old = [

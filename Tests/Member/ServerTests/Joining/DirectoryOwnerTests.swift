@@ -8,6 +8,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
+@testable import MemberSetup
 @testable import ServerConfiguration
 
 /// An existing data directory determines the identity of its member.

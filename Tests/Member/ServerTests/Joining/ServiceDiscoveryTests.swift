@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Server
+@testable import MemberSetup
 @testable import ServerConfiguration
 
 @Suite struct ServiceDiscoveryTests {

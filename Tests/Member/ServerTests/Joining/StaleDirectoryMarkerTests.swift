@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import Server
+@testable import MemberSetup
 
 @Suite struct OutdatedMarkTests {
     @Test("a mark keeps the incarnation that was rejected until it is removed; marks of earlier releases have none")

@@ -9,6 +9,7 @@ import TimeTestKit
 
 @testable import LocalCluster
 @testable import Server
+@testable import MemberDisk
 
 /// The conditions of the 13 alerts in etcd's monitoring mixin, as far as a single process can cause them.
 ///

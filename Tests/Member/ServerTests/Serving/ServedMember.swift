@@ -11,6 +11,10 @@ import TimeTestKit
 @testable import Server
 @testable import ServerConfiguration
 @testable import Services
+@testable import ServiceCore
+@testable import UserServices
+@testable import LockServices
+@testable import TopicServices
 
 /// A member on a separate thread in the test's process. The kernel chooses its client port.
 final class ServedMember {

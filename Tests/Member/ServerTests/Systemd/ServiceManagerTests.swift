@@ -4,6 +4,7 @@ import Testing
 import TimeTestKit
 
 @testable import Server
+@testable import MemberSetup
 @testable import ServerConfiguration
 
 @Suite("Service managers", .ownThread, .ownTime(.seconds(600))) struct ServiceManagerTests {
