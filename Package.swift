@@ -216,7 +216,7 @@ let member = inFolder(
                 "LinuxSystem", "LockServices", "MVCC", "Observability", "Protobuf", "Raft", "Reactor", "Replica",
                 "ServerConfiguration", "ServiceCore",
             ]
-        ).unoptimised,
+        ),
         module(
             "Services",
             [

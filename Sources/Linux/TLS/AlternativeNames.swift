@@ -8,7 +8,6 @@ enum AlternativeNames {
     private static let labels: [UInt8: String] = [0x81: "email", dnsTag: "DNS", 0x86: "URI"]
 
     /// Empty without hosts.
-    @_optimize(none)
     static func encode(_ hosts: [String]) throws(TLSError) -> [UInt8] {
         var names: [UInt8] = []
         for host in hosts {
@@ -29,7 +28,6 @@ enum AlternativeNames {
     }
 
     /// Such as `DNS:localhost, IP Address:127.0.0.1`. Names after damaged or missing bytes are left out.
-    @_optimize(none)
     static func text(of value: [UInt8]) -> String {
         value.withUnsafeBytes { bytes in
             var (cursor, names) = (ByteCursor(bytes), [String]())
@@ -41,7 +39,6 @@ enum AlternativeNames {
         }
     }
 
-    @_optimize(none)
     private static func text(of name: [UInt8], tag: UInt8) -> String {
         func number(_ bytes: ArraySlice<UInt8>) -> UInt64 { bytes.reduce(0) { $0 << 8 | UInt64($1) } }
         if let label = labels[tag] {

@@ -25,7 +25,6 @@ package struct CertificateFields: Hashable, Sendable {
     private static let textBytesMax = 4 << 10
 
     /// The certificates of a file, in its order.
-    @_optimize(none)
     package static func all(in file: CredentialText) throws(TLSError) -> [CertificateFields] {
         try TLSError.requireLibrary()
         var (all, start) = ([CertificateFields](), 0)
@@ -42,7 +41,6 @@ package struct CertificateFields: Hashable, Sendable {
         return all
     }
 
-    @_optimize(none)
     package init?(_ text: String) {
         let empty = [CChar](repeating: 0, count: Self.textBytesMax)
         var (fields, subject, issuer, hosts) = (

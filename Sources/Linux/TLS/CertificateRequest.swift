@@ -58,7 +58,6 @@ package struct CertificateRequest {
     }
 
     /// - Parameter issuer: nil for a self-signed certificate.
-    @_optimize(none)
     package func signed(for key: String, seconds: Int64, by issuer: (certificate: String, key: String)?)
         throws(TLSError) -> String
     {

@@ -53,7 +53,6 @@ package struct CredentialText {
     }
 
     /// The revocation lists of such lines, in PEM.
-    @_optimize(none)
     var revocationsOfLines: [UInt8] {
         guard contains("holdfast-crl: ") else { return [] }
         var lists: [UInt8] = []

@@ -24,7 +24,6 @@ public struct SelfSignedCertificate: Hashable, Sendable {
     static let secondsPerYear: Int64 = 365 * 86_400
 
     /// Creates both files unless they exist.
-    @_optimize(none)
     func makeIfMissing() throws(TLSError) {
         do throws(SystemError) {
             let directory = try Directory.create(folder)
@@ -37,7 +36,6 @@ public struct SelfSignedCertificate: Hashable, Sendable {
     }
 
     /// Creates both files and replaces existing ones.
-    @_optimize(none)
     func make() throws(TLSError) {
         var request = CertificateRequest("etcd", .server, hosts: hosts)
         request.field = "O"

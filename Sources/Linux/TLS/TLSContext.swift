@@ -42,7 +42,6 @@ public final class TLSContext {
 
     /// Loads the files again if they have changed, and returns whether they have. New connections and
     /// ``PeerCertificate/isStillTrusted()`` use the new files. If those are invalid, the old ones stay in use.
-    @_optimize(none)
     public func refresh() throws(TLSError) -> Bool {
         // A missing file is reported by the attempt to load it.
         let found = options.files.compactMap { try? FileStamp(of: $0) }
@@ -65,7 +64,6 @@ public final class TLSContext {
         }
     }
 
-    @_optimize(none)
     private func reload() throws(TLSError) {
         let made = try Self.make(options)
         if let old = validity, old.begins <= 0, old.ends > 0, let new = Self.validity(of: made.0),
@@ -114,7 +112,6 @@ public final class TLSContext {
 
     // MARK: Loading
 
-    @_optimize(none)
     private static func load(_ options: TLSOptions, awaitingRenewal timeout: Duration) throws(TLSError) -> (
         [FileStamp], (OpaquePointer, Loaded)
     ) {
@@ -133,7 +130,6 @@ public final class TLSContext {
         }
     }
 
-    @_optimize(none)
     private static func stamps(of files: [String]) throws(TLSError) -> [FileStamp] {
         var stamps: [FileStamp] = []
         for file in files {
@@ -146,7 +142,6 @@ public final class TLSContext {
         return stamps
     }
 
-    @_optimize(none)
     private static func make(_ options: TLSOptions, keeping kept: Loaded? = nil) throws(TLSError) -> (
         OpaquePointer, Loaded
     ) {
@@ -167,7 +162,6 @@ public final class TLSContext {
         }
     }
 
-    @_optimize(none)
     private static func fill(_ raw: OpaquePointer, _ options: TLSOptions, keeping kept: Loaded?) throws(TLSError)
         -> Loaded
     {
@@ -202,7 +196,6 @@ public final class TLSContext {
         return loaded
     }
 
-    @_optimize(none)
     private static func identify(_ raw: OpaquePointer, _ chain: CredentialText, _ secret: CredentialText)
         throws(TLSError)
     {
@@ -221,7 +214,6 @@ public final class TLSContext {
     }
 
     /// Applies the revocation lists and the allowed names, which reject some certificates from trusted CAs.
-    @_optimize(none)
     private static func restrict(_ raw: OpaquePointer, _ options: TLSOptions) throws(TLSError) {
         if let file = options.revocationsFile {
             let lists = try CredentialText(file, .revocations)
@@ -242,7 +234,6 @@ public final class TLSContext {
         }
     }
 
-    @_optimize(none)
     private static func openSSLNames(of suites: [String]) throws(TLSError) -> [String] {
         var names: [String] = []
         for suite in suites where !TLSOptions.isRetired(suite) {

@@ -19,7 +19,6 @@ public enum MemoryLimit: Hashable, Sendable {
     }
 
     /// A number of bytes, with a unit as people or Kubernetes write it: `2GiB`, `1.5 GB`, `512Mi`.
-    @_optimize(none)
     init?(_ text: String) {
         let rest = text.lowercased().filter { !$0.isWhitespace }
         if rest == "auto" || rest == "0" || rest.isEmpty || rest == "-1" {

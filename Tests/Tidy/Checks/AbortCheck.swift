@@ -1,7 +1,8 @@
 /// Code that handles a request never stops the member: it returns `ServiceHost.unexpected`.
 enum AbortCheck {
     private static let aborts = ["unreachable(", "invariant(", "fatalError(", "precondition", "assert("]
-    private static let folders = ["Services", "Server/Clients", "Server/JSON", "Server/Health", "Server/Web"]
+    private static let folders =
+        ModuleLayers.services + ["Server/Clients", "Server/JSON", "Server/Health", "Server/Web"]
     /// It runs once, at the start.
     private static let exempt = "Sources/Member/ServiceCore/ServiceTable.swift"
 

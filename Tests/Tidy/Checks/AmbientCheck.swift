@@ -5,10 +5,11 @@ enum AmbientCheck {
         "ContinuousClock", "SuspendingClock", "SystemRandomNumberGenerator", "Task {", "Task.detached", ".shuffled()",
         ".randomElement()", ".random()", "Task.sleep", "DispatchQueue",
     ]
-    private static let simulated: Set = [
-        "Holdfast", "ClientCore", "Services", "Server", "Reactor", "PeerTransport", "BackupArchive", "Mirroring",
+    private static let simulated = ModuleLayers.services.union([
+        "Holdfast", "ClientEngine", "ClientCore", "Server", "MemberSetup", "MemberDisk", "Reactor", "PeerTransport",
+        "BackupArchive", "Mirroring",
         "LiveMigration", "ChildPrograms", "Workloads", "Age",
-    ]
+    ])
     /// The one place that waits in real time.
     private static let clock = "Sources/Client/Holdfast/Client/HoldfastClock.swift"
 

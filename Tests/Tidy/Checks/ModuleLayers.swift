@@ -4,7 +4,19 @@ enum ModuleLayers {
     static let cores: Set = [
         "Bytes", "Determinism", "Raft", "MVCC", "Coordination", "Storage", "Replica", "HPACK", "HTTP1", "HTTP2", "GRPC",
         "Protobuf", "EtcdAPI", "HoldfastAPI", "JSON", "JSONAPI", "Linearizability", "Credentials", "YAML",
-        "WebSocket", "Identifiers", "EtcdFiles", "Arguments", "CoreMessages", "UnicodeNames",
+        "WebSocket", "Identifiers", "EtcdFiles", "Arguments", "CoreMessages", "UnicodeNames", "OldRules", "Registries",
+        "UserRules", "TopicRules", "NameRules", "PartitionRules",
+    ]
+
+    /// The modules that decide what an entry does.
+    static let stateMachine: Set = [
+        "Coordination", "Registries", "UserRules", "TopicRules", "NameRules", "PartitionRules",
+    ]
+
+    /// The modules that handle the calls of clients.
+    static let services: Set = [
+        "Services", "ServiceCore", "LockServices", "NameServices", "PartitionServices", "TopicServices", "UserServices",
+        "OperatorServices",
     ]
 
     /// Modules with which a core could perform I/O.
@@ -27,7 +39,15 @@ enum ModuleLayers {
         "MVCC": ["Bytes"],
         "CUnicode": [],
         "UnicodeNames": ["CUnicode"],
-        "Coordination": ["MVCC", "Bytes", "UnicodeNames"],
+        "OldRules": [],
+        "Registries": ["OldRules", "MVCC", "Bytes"],
+        "UserRules": ["Registries", "OldRules", "MVCC", "Bytes"],
+        "TopicRules": ["Registries", "OldRules", "MVCC", "Bytes"],
+        "NameRules": ["TopicRules", "Registries", "OldRules", "MVCC", "Bytes", "UnicodeNames"],
+        "PartitionRules": ["TopicRules", "Registries", "OldRules", "MVCC", "Bytes"],
+        "Coordination": [
+            "NameRules", "PartitionRules", "TopicRules", "UserRules", "Registries", "OldRules", "MVCC", "Bytes",
+        ],
         "Storage": ["Raft", "Bytes"],
         "StorageTestKit": ["Storage", "Determinism"],
         "ModelChecking": ["Raft", "Bytes"],

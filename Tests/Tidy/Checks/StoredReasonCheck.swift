@@ -5,7 +5,8 @@ enum StoredReasonCheck {
     static let table = "Sources/Member/ServiceCore/Calls/StoredReason.swift"
 
     static func violations(in repository: Repository) -> [String] {
-        let sources = repository.sources.filter { $0.module == "Coordination" }.map(\.codeAndStrings)
+        let sources = repository.sources.filter { ModuleLayers.stateMachine.contains($0.module ?? "") }.map(
+            \.codeAndStrings)
         return reasons(in: repository).flatMap { reason in
             MessageCheck.fragments(of: reason).filter { fragment in !sources.contains { $0.holds(fragment) } }
                 .map { "a reason that is part of the replicated state was changed: \($0)" }

@@ -30,7 +30,6 @@ public struct Directory: ~Copyable, Sendable {
     }
 
     /// Opens a directory. Creates it and missing parents with mode 0700, and flushes each new name.
-    @_optimize(none)
     public static func create(_ path: String) throws(SystemError) -> Directory {
         var made: [String] = []
         var end = path.startIndex
@@ -152,7 +151,6 @@ public struct Directory: ~Copyable, Sendable {
     }
 
     /// Creates a directory. Returns false if it already exists.
-    @_optimize(none)
     private static func makeDirectory(_ name: String, beneath raw: Int32, shown: String) throws(SystemError) -> Bool {
         do {
             _ = try Syscall.perform("mkdir", on: shown) { clinux_make_directory(raw, name) }

@@ -16,7 +16,6 @@ public struct ResourceLimits: Hashable, Sendable {
     }
 
     /// The limits of a cgroup also bind all below it, so this reads each one from the mount point down to that of the process.
-    @_optimize(none)
     mutating func applyCgroups(reading read: (_ path: String) -> String?) {
         let mounts = (read("/proc/self/mountinfo") ?? "").split(separator: "\n").compactMap(Mount.init)
         for line in (read("/proc/self/cgroup") ?? "").split(separator: "\n") {
@@ -39,7 +38,6 @@ public struct ResourceLimits: Hashable, Sendable {
     }
 
     /// `numbers` returns the words of one of the cgroup's files; `max` is nil.
-    @_optimize(none)
     private mutating func apply(_ numbers: (_ file: String) -> [Int?]) {
         for file in ["memory.max", "memory.high", "memory.limit_in_bytes"] {
             if case let bytes?? = numbers(file).first, bytes > 0 { memoryBytes = min(memoryBytes, bytes) }

@@ -12,7 +12,6 @@ public struct ServiceRecord: Hashable, Sendable {
     }
 
     /// Looks up the SRV records of `name`, for example `_etcd-server._tcp.example.org`, with the system's resolver. May block for seconds.
-    @_optimize(none)
     public static func lookUp(_ name: String) -> Result<[ServiceRecord], ResolveError> {
         var response = [UInt8](repeating: 0, count: responseBytesMax)
         var failure: UnsafePointer<CChar>?
@@ -30,7 +29,6 @@ public struct ServiceRecord: Hashable, Sendable {
     private static let serviceType: UInt16 = 33
 
     /// Parses a DNS message (RFC 1035 §4); nil if it is malformed. Returns the SRV records in the order of the message and skips all others.
-    @_optimize(none)
     package static func read(_ message: ArraySlice<UInt8>) -> [ServiceRecord]? {
         let bytes = Array(message)
         func number(_ place: Int) -> UInt16? {
@@ -62,7 +60,6 @@ public struct ServiceRecord: Hashable, Sendable {
 
     /// Returns a name and the offset after it. A name may contain pointers to earlier parts of the message. Only backward pointers are valid, so
     /// parsing always ends.
-    @_optimize(none)
     private static func readName(_ bytes: [UInt8], at start: Int) -> (name: String, end: Int)? {
         var labels: [String] = []
         var place = start
@@ -95,7 +92,6 @@ extension ServiceRecord {
     ///   - service: the suffix of the service names, as set by `--discovery-srv-name`; empty for none.
     ///   - acceptsInsecure: includes members without TLS, like `--insecure-discovery`.
     ///   - lookUp: returns the records of a name.
-    @_optimize(none)
     public static func clientURLs(
         in domain: String, service: String = "", acceptsInsecure: Bool = true,
         lookUp: (String) -> Result<[ServiceRecord], ResolveError> = ServiceRecord.lookUp

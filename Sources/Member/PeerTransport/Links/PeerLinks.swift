@@ -183,7 +183,6 @@ extension PeerLinks {
     }
 
     /// Takes a frame that has arrived over a link with a fault.
-    @_optimize(none)
     func receive(
         _ bytes: UnsafeRawBufferPointer, _ kind: FrameKind, _ group: UInt32, from sender: PeerIdentity,
         with fault: LinkFault

@@ -22,11 +22,13 @@ STAGES = {
     "sockets": ["Reactor", "LinuxSystem", "TLS"],
     "HTTP/2 and gRPC": ["HPACK", "HTTP2", "GRPC"],
     "protobuf": ["Protobuf", "CoreMessages", "EtcdAPI", "HoldfastAPI"],
-    "services": ["Services", "Server", "Observability"],
+    "services": ["ServiceCore", "LockServices", "NameServices", "PartitionServices", "TopicServices", "UserServices",
+                 "OperatorServices", "Services", "Server", "MemberSetup", "Observability"],
     "replica": ["Replica"],
     "Raft and peers": ["Raft", "PeerTransport"],
-    "log": ["Storage"],
-    "state machine": ["Coordination", "MVCC", "UnicodeNames"],
+    "log": ["Storage", "MemberDisk"],
+    "state machine": ["Coordination", "Registries", "NameRules", "PartitionRules", "TopicRules", "UserRules",
+                      "OldRules", "MVCC", "UnicodeNames"],
 }
 COUNTED = {
     "allocations": r"malloc|calloc|realloc|posix_memalign|aligned_alloc",
