@@ -116,7 +116,7 @@ PARTS = [
 
     Part("python-core", tests("python/simulated.py"), GATE,
          short=["elections", "slow_members", "balancer", "names", "all_faults", "inner_waits", "budgets", "suspension",
-                "removed_request", "warnings", "mutations_of_scenes"]),
+                "removed_request", "old_member", "warnings", "mutations_of_scenes"]),
     Part("python-cursors", tests("python/cursors.py"), GATE,
          short=["each_event", "without_cursors", "transactions", "waits", "votes", "mutations"]),
     Part("python-services", tests("python/services.py"), GATE),
@@ -131,7 +131,7 @@ PARTS = [
     Part("python-tokens", tests("python/tokens.py"), GATE, after=BUILD, needs=["etcd-3.5"]),
     Part("python-queues", tests("python/queues.py"), GATE, after=BUILD, needs=["etcd-3.5"]),
     Part("python-client", tests("python/client.py"), GATE, after=BUILD, needs=["openssl"],
-         short=["test_keys", "test_locks", "test_election", "write_on_release", "older_clusters", "test_asyncio",
+         short=["test_keys", "test_locks", "test_election", "write_on_release", "test_asyncio",
                 "names_and_topics", "reset_of_a_consumer", "test_partitions", "tls_and_users", "many_writes"]),
     Part("python-groups", tests("python/groups.py"), GATE, after=BUILD),
     Part("python-requests", tests("python/single_calls.py"), GATE, after=BUILD),

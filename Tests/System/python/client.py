@@ -405,26 +405,6 @@ def test_lost_response_in_a_session(lab: Lab) -> None:
                     expect("and leaves no entry", hold.valid)
 
 
-def test_requests_of_older_clusters(lab: Lab) -> None:
-    """After an upgrade, clients use them for up to a minute beside others that use Take."""
-    member = lab.member().start()
-    old, new = connect(member), connect(member)
-    old._core._cluster.state.lacks_take_until = float("inf")
-    with old.session(ttl=TTL) as shared:
-        for kind, session in itertools.product(["lock", "leadership"], [None, shared]):
-            with getattr(old, kind)("job", wait=0, ttl=TTL, session=session) as hold:
-                hold.write_on_release(Put("k", str(hold.token)))
-                with raises("they exclude Take", client.Busy), getattr(new, kind)("job", wait=0, ttl=TTL):
-                    pass
-            expect("and write before the release", member.get("k"), str(hold.token))
-            with (
-                getattr(new, kind)("job", wait=0, ttl=TTL),
-                raises("Take excludes them", client.Busy),
-                getattr(old, kind)("job", wait=0.1, ttl=TTL, session=session),
-            ):
-                pass
-
-
 def test_deadlock(lab: Lab) -> None:
     member = lab.member().start()
     holdfast, both = connect(member), threading.Barrier(2, timeout=DEADLINE_SECONDS)

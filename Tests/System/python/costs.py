@@ -305,7 +305,7 @@ def check_stop_of_a_member():
 
     def table(_):
         return {"prefix": encode("group/"), "settings": {"partitions": 1}, "numbers": [1], "members": [{"name": "a"}],
-                "blocks": [{"count": 1, "owners": [1], "epochs": [1]}]}
+                "blocks": [{"count": 1, "owners": [1], "epochs": [1], "fences": ["partition/group/0=1"]}]}
 
     ends = []
     for seed in SEEDS:

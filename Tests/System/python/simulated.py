@@ -13,10 +13,12 @@ from collections.abc import Awaitable, Callable
 from unittest import mock
 
 import failover
+import waits
 from holdfast_client import (
     Busy,
     Hold,
     HoldfastError,
+    InvalidRequest,
     LockLost,
     Outcome,
     Put,
@@ -41,7 +43,7 @@ FAULTS = ["dead", "unreachable", "frozen", "mute", "late", "no leader", "unsure"
 FAULT_SECONDS, CALM_SECONDS = 120, 90
 SEEDS = range(int(os.environ.get("PYTHON_SEEDS", "15")))
 logging.getLogger("holdfast_client").setLevel(logging.ERROR)
-globals().update({name: test for name, test in vars(failover).items() if name.startswith("test_")})
+globals().update({name: test for name, test in (vars(failover) | vars(waits)).items() if name.startswith("test_")})
 
 
 class Run:
@@ -49,7 +51,7 @@ class Run:
 
     def __init__(self, seed: int, is_minority: bool, endpoints: str = LIST) -> None:
         self.world, self.is_minority, self.endpoints = World(seed), is_minority, endpoints
-        self.chance, self.model = self.world.chance, Model(self.world, has_take=seed % 5 != 4)
+        self.chance, self.model = self.world.chance, Model(self.world)
         self.runtimes = [Runtime(self.world, self.model) for _ in range(3)]
         self.outcomes: dict[bytes, Outcome | None] = {}
         self.watched: list[list[bytes | None]] = []
@@ -217,51 +219,6 @@ def test_one_endpoint(_: Lab) -> None:
         expect(f"the same at {endpoint}, with {'one sick member' if is_minority else 'all faults'}", turns > len(seeds))
 
 
-def delay_of_inner_wait(kind: str, fault: str, outage_at: float) -> float:
-    """The seconds from the loss of a session to the end of a wait in its block, which begins after one second."""
-    world, delays = World(0), list[float]()
-    model = Model(world)
-    runtime = Runtime(world, model)
-    runtime.speed = 1
-    # As with threads, a loss cancels nothing.
-    runtime.interrupter = lambda: Interrupter(None)
-    client, new = (Core(_cluster.Cluster(Configuration(Settings("m:1,m:2,m:3", 30), {}), runtime)) for _ in range(2))
-
-    async def wait() -> None:
-        model.locks_acquire({"lease": model.lease_grant({"TTL": 600})["ID"]})
-        with contextlib.suppress(LockLost):
-            async with client.session(100) as longer, client.session() as outer, contextlib.AsyncExitStack() as blocks:
-                enter = blocks.enter_async_context
-                waits = {
-                    "lock": lambda: enter(client.lock("job", ttl=100)),
-                    "lock with a limit": lambda: enter(client.lock("job", wait=8)),
-                    "lock of a session": lambda: enter(client.lock("job", session=longer)),
-                    "lock of a new client": lambda: enter(new.lock("job")),
-                    "leadership": lambda: enter(client.leadership("boss")),
-                    "session": lambda: enter(client.session()),
-                    "watch": lambda: enter(client.watch("key")),
-                    "subscription": lambda: enter(client.subscribe("orders")),
-                    "member": lambda: client.join("orders", "a", mock.AsyncMock()),
-                }
-                await runtime.signal().wait(1)
-                with contextlib.suppress(HoldfastError):
-                    await waits[kind]()
-                delays.append(runtime.now() - outer._deadline)
-
-    runtime.start(wait())
-    world.after(outage_at, lambda: [model.set_fault(member, fault) for member in [1, 2, 3]])
-    world.run(300, lambda: None)
-    return delays[0]
-
-
-def test_inner_waits(_: Lab) -> None:
-    locks = ["lock", "lock with a limit", "lock of a session", "lock of a new client"]
-    for kind in [*locks, "leadership", "session", "watch", "subscription", "member"]:
-        cases = itertools.product(["dead", "mute", "no leader", "unreachable"], [0.5, 2] if kind in locks else [0.5])
-        wrong = {case: delay for case in cases if not 0 <= (delay := delay_of_inner_wait(kind, *case)) < 0.3}
-        expect(f"in an outage the wait for a {kind} ends with the hold around it", wrong, {})
-
-
 class Scene:
     """One process with an exact clock, whose client has made its first write."""
 
@@ -385,6 +342,23 @@ def test_removed_request(_: Lab) -> None:
 
     scene = Scene()
     expect("a lock that nobody holds is not called busy", scene.play(wait()), Unavailable)
+
+
+def test_old_member(_: Lab) -> None:
+    async def take() -> object:
+        try:
+            async with scene.client.lock("job"):
+                return "held"
+        except HoldfastError as error:
+            return type(error), error.outcome, "upgrade the members" in error.message
+
+    scene = Scene()
+    scene.model.missing = {"locks_take"}
+    expect("the error names the upgrade step", scene.play(take()), (InvalidRequest, Outcome.NOT_APPLIED, True))
+    scene = Scene()
+    scene.model.missing = {"migration_status", "kv_range"}
+    scene.client._cluster.state.idle.close(lambda _: True)
+    expect("a server that is no member is only unavailable", scene.play(scene.client.get("key")), Unavailable)
 
 
 def check_warnings() -> None:

@@ -242,8 +242,10 @@ def fields(message: bytes) -> dict[int, bytes]:
 class Model:
     """Keys, leases, one exclusive queue and request IDs. Members 1 to 3 share them, and 0 stands for a lost link."""
 
-    def __init__(self, world: World, has_take: bool = True) -> None:
-        self.has_take, self.requests = has_take, list[str]()
+    def __init__(self, world: World) -> None:
+        self.requests = list[str]()
+        #: The methods for which it has the status 404.
+        self.missing = set[str]()
         #: The tokens whose lock delay has begun, and further fields for the responses of Describe.
         self.delayed, self.description = set[int](), JSON()
         self.world, self.faults, self.connections = world, {0: "mute", 1: "", 2: "", 3: ""}, list[Connection]()
@@ -292,6 +294,8 @@ class Model:
         is_stranger = self.faults[connection.member] == "other cluster"
         if "Holdfast-Failover" in headers and self.faults[connection.member] in ("no leader", "behind", "slow"):
             reply(failure(14, "holdfast: this member cannot serve now: -", "retry/unable"))
+        elif method in self.missing:
+            connection.write(b"HTTP/1.1 404 -\r\nContent-Length: 10\r\n\r\nNot Found\n")
         elif method == "migration_status":
             reply({"header": {"cluster_id": "2"}, "origin": 2} if is_stranger else self.migration_status())
         elif is_stranger and headers.get("History-Follow", "none") != "none":
@@ -310,8 +314,6 @@ class Model:
             getattr(self, method)(request, connection, headers)
         elif method == "locks_wait":
             self.wait(request["token"], reply)
-        elif method == "locks_take" and not self.has_take:
-            connection.write(b"HTTP/1.1 404 -\r\nContent-Length: 10\r\n\r\nNot Found\n")
         else:
             result = self.once(headers, lambda: getattr(self, method)(request))
             if self.faults[connection.member] == "unsure":
@@ -485,6 +487,3 @@ class Model:
         lease = self.queue.pop(token)
         self.change(self.entry(token), None)
         return {"lease_revoked": bool(request.get("revoke_lease") and self.leases.pop(lease))}
-
-    def kv_txn(self, request: JSON) -> JSON:
-        return {"succeeded": True, **self.kv_put(request["success"][0]["request_put"])}

@@ -45,8 +45,6 @@ class Call:
     delay: float = 0
     #: The login to use while the cluster accepts it, and afterwards the one that was used.
     login: str | None = None
-    #: Whether older members lack its path. Otherwise the status 404 is from something that is no member.
-    is_new: bool = False
     #: Runs after each attempt was sent, while the member works on it.
     meanwhile: Callable[[], None] | None = None
     request_id: str = ""

@@ -125,9 +125,10 @@ class Cluster(Connections):
                 until = min(deadline, self.runtime.now() + silence)
                 if not await self.listen(exchange, until, call.check):
                     raise Silent
-            if call.is_new and response.status == 404 and response.body.strip() == b"Not Found":
+            # From anything but a member, such as a proxy, this status says nothing about the cluster.
+            if exchange.link.checks_tokens and response.status == 404 and response.body.strip() == b"Not Found":
                 call.may_be_applied = was_in_doubt
-                raise _wire.unknown_method(call.path)
+                raise _wire.too_old(f"has no method {call.path}")
             message = {} if response.status == 413 else response.message()
         except ValueError as error:
             raise Unavailable(str(error)) from None

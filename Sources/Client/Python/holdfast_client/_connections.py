@@ -46,7 +46,6 @@ class State:
     reads: Turns = field(default_factory=Turns)
     #: The requests for locks to which a member may respond late.
     waiting_takes: set[object] = field(default_factory=set)
-    lacks_take_until: float = -math.inf
 
 
 class Broken(Unavailable):

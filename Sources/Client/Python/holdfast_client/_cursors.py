@@ -9,7 +9,7 @@ from .errors import HistoryGone, HoldfastError
 
 
 def _made_from(header: JSON) -> str:
-    """The cursor for a server that sends none: etcd, or a member of 0.3.0. Newer members accept it."""
+    """The cursor for etcd, which sends none. Members accept it after a move."""
     return f"0-{_wire.number(header, 'cluster_id'):x}-{_wire.number(header, 'revision')}"
 
 

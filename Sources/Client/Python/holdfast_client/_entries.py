@@ -51,9 +51,6 @@ class Terms:
 class Entry:
     """One attempt to hold. Without a session, Take grants it a lease of its own, and Release revokes that."""
 
-    #: False for the requests of older clusters.
-    has_take = True
-
     def __init__(self, client: Keys, terms: Terms, around: Check) -> None:
         self.client, self.terms, self._around, self._runtime = client, terms, around, client._runtime
         self.lease = terms.session._lease if terms.session else Lease(client._cluster, terms.ttl)
@@ -108,14 +105,15 @@ class Entry:
         client, began, waiting = self.client, self._runtime.now(), self.client._cluster.state.waiting_takes
         path, message = self._take_request(try_only=until <= began)
         seconds = min(until - began, self.lease.ttl / 4, _TAKE_SECONDS_MAX) if len(waiting) < _WAITING_TAKES_MAX else 0
-        if seconds > 0 and self.has_take:
+        if seconds > 0:
             message["wait_milliseconds"] = math.ceil(seconds * 1000)
             waiting.add(self)
         try:
             while True:
                 holds = client._holds()
                 request = self.request = await client._write_call(path, message)
-                request.check, request.delay, request.is_new = self._check, max(seconds, 0), True
+                request.check = self._check
+                request.delay = max(seconds, 0)
                 try:
                     response = await client._cluster.call(request)
                     break
@@ -229,12 +227,10 @@ class Entry:
             self.lease.is_granted = True
             return
         # If the lease has an entry, this returns it.
-        again = Call(*self._take_request(try_only=True), is_write=True, is_new=True)
+        again = Call(*self._take_request(try_only=True), is_write=True)
         try:
-            self._taken(await self._call(again, deadline))
-        except HoldfastError as error:
-            if not (isinstance(error, Conflict) or _wire.is_unsupported(error)):
-                raise
+            with contextlib.suppress(Conflict):
+                self._taken(await self._call(again, deadline))
         finally:
             self.request = again if again.may_be_applied else request
 

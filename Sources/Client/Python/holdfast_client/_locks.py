@@ -6,7 +6,7 @@ import math
 import threading
 from collections.abc import AsyncIterator, Sequence
 
-from . import _fallback, _wire
+from . import _wire
 from ._calls import Check
 from ._cluster import log
 from ._cursors import Cursor
@@ -163,12 +163,7 @@ class Locks(Keys):
     async def leader(self, name: str) -> KeyValue | None:
         """The winner of an election, with the value that it has announced. `created` is its token."""
         while True:
-            try:
-                queue = await self._read(f"{LOCKS}/describe", {"election": _wire.encode(name), "limit": 1})
-            except HoldfastError as error:
-                if not (isinstance(error, InvalidRequest) or _wire.is_unsupported(error)):
-                    raise
-                return await _fallback.leader(self, name)
+            queue = await self._read(f"{LOCKS}/describe", {"election": _wire.encode(name), "limit": 1})
             first = queue.get("places", [{}])[0]
             if not first.get("held"):
                 return None
@@ -201,7 +196,7 @@ class Locks(Keys):
                 async with self._inside(hold):
                     yield hold
                     # The release has to wait for work that relies on the lock, and the writes do not.
-                    if hold._writes and not hold._is_inherited and (hold._has_work() or not entry.has_take):
+                    if hold._writes and not hold._is_inherited and hold._has_work():
                         await self.under(hold).transaction([], hold._writes)
                         hold._writes = []
             finally:
@@ -226,12 +221,9 @@ class Locks(Keys):
 
     async def _acquire(self, terms: Terms, until: float, around: Check) -> tuple[Entry, Session]:
         """After its entry or its lease has gone, it begins again at the end of the queue."""
-        backoff, state = Backoff(self._runtime), self._cluster.state
-        can_fall_back = len(terms.names) == 1 and not terms.delay
+        backoff = Backoff(self._runtime)
         while True:
-            is_old = can_fall_back and self._runtime.now() < state.lacks_take_until
-            kind = Entry if not is_old else _fallback.OldCandidate if terms.is_election else _fallback.OldLock
-            entry = kind(self, terms, around)
+            entry = Entry(self, terms, around)
             try:
                 try:
                     return entry, await entry.acquire(until)
@@ -252,10 +244,6 @@ class Locks(Keys):
                 # Its entry goes, whatever has become of the request.
                 error.outcome, error.is_of_request = Outcome.NOT_APPLIED, False
                 raise
-            except HoldfastError as error:
-                if is_old or not can_fall_back or not _wire.is_unsupported(error):
-                    raise
-                state.lacks_take_until = self._until(_fallback.RETRY_SECONDS)
 
     async def _watch_entry(self, hold: Hold, key: bytes) -> None:
         """An operator may delete the entry. The watch leaves a connection for the release, on which others wait."""

@@ -30,9 +30,9 @@ class Partition(Hold):
 
     def __init__(self, session: Session, group: str, number: int, table: PartitionTable) -> None:
         cluster, assignment = session._cluster, table._assignments[number]
-        # Members of 0.3.0 return no token.
-        fence = assignment.fence or f"partition/{_wire.escape(f'{group}/{number}')}={assignment.epoch}"
-        super().__init__(cluster, f"partition {number} of {group}", session, assignment.epoch, [fence])
+        if not assignment.fence:
+            raise _wire.too_old("sends no fencing token with a partition")
+        super().__init__(cluster, f"partition {number} of {group}", session, assignment.epoch, [assignment.fence])
         self.number, self._group, self._waiters = number, session, session._waiters
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)

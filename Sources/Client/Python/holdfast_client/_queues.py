@@ -146,7 +146,7 @@ class _Worker:
             return min(holds(), POLL_SECONDS)
 
         request = self._request(own_ids=self.own_ids, report_other_key=not self.has_reported_key)
-        waiting = Call(f"{_QUEUES}/wait", request, check=check, deadline=math.inf, silence=math.inf, is_new=True)
+        waiting = Call(f"{_QUEUES}/wait", request, check=check, deadline=math.inf, silence=math.inf)
         begin_lasting(self)
         try:
             self._report(await self.client._cluster.call(waiting))
@@ -170,7 +170,7 @@ class _Worker:
         backoff = Backoff(self.client._runtime)
         while True:
             call = await self.client._write_call(path, request, session)
-            call.deadline, call.is_new = self.client._until(_holds.BRIEF_SECONDS if is_brief else None), True
+            call.deadline = self.client._until(_holds.BRIEF_SECONDS if is_brief else None)
             try:
                 return await self.client._cluster.call(call)
             except LimitReached as error:
@@ -183,7 +183,6 @@ class _Worker:
         mark = _wire.encode(f"{secrets.token_hex(8)} {process_label()}".encode(errors="replace")[:_MARK_BYTES_MAX])
         request = self._request(own_ids=self.own_ids, lease=session.lease, mark=mark)
         call = await self.client._write_call(f"{_QUEUES}/take", request, session)
-        call.is_new = True
 
         def naming(taken: JSON) -> JSON:
             return self._request(mark=mark, id=taken.get("id", ""), token=taken["token"], attempt=taken["attempt"])
@@ -359,7 +358,7 @@ class Queues(Locks):
 
     async def _queue_page(self, method: str, queue: str, own_ids: bool, start: str, limit: int = 0) -> JSON:
         request = {"queue": _wire.encode(queue), "own_ids": own_ids, "from": start, "limit": limit}
-        return await self._cluster.call(Call(f"{_QUEUES}/{method}", request, is_new=True))
+        return await self._read(f"{_QUEUES}/{method}", request)
 
     async def retry_item(self, item: FailedItem) -> bool:
         """Puts a failed item back, with all its attempts. False if it is gone, or has failed again meanwhile."""

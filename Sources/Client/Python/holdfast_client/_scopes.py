@@ -235,7 +235,6 @@ class Sessions:
             try:
                 call = await self._write_call(path, message, *chosen)
                 call.takes_id, call.headers = takes_id, [*call.headers, *headers]
-                call.is_new = path.startswith(("/holdfast/v1/keys/", "/holdfast/v1/partitions/consume"))
                 if request_id is not None:
                     call.use_id(request_id)
                 return await self._cluster.call(call)

@@ -246,7 +246,7 @@ _BY_STATUS: dict[int, type[errors.HoldfastError]] = {
     15: errors.Unavailable,
     16: errors.PermissionDenied,
 }
-# The only place where the client reads the text of an error: the fixed texts of etcd, of gRPC and of members of 0.3.0.
+# The only place where the client reads the text of an error: the fixed texts of etcd and of gRPC.
 # `*` stands for any text, and the first row that matches counts. All of them reject their attempt.
 _ETCD_ERRORS = {
     "etcdserver: no leader": "retry/unable",
@@ -263,19 +263,10 @@ _ETCD_ERRORS = {
     "etcdserver: mvcc: required revision has been compacted": "give-up/compacted",
     "grpc: received message *larger than max*": "split/bytes",
 }
-# For an error without a class: from 0.3.0, at the end of a stream, or of a canceled watch.
-_MEMBER_ERRORS = {
+# The end of a stream and a canceled watch have no headers, and so no class.
+_STREAM_ERRORS = {
     "holdfast: * the JSON API needs a token from /v3/auth/authenticate": "retry/login",
-    "holdfast: this member cannot serve now: *": "retry/unable",
-    "holdfast: this member is slow: *": "retry/slow",
-    "holdfast: no space left on this member's disk": "wait/disk",
-    "holdfast: more than * password checks wait on this *": "retry",
-    "etcdserver: mvcc: database space exceeded*": "wait/space",
     "holdfast: the quota of *": "wait/quota",
-    "holdfast: this member has no memory for so large a response *": "wait/memory",
-    "holdfast: the response would take *": "split",
-    "holdfast: this needs feature level *": "give-up/level",
-    "holdfast: holdfast-request-id must be *": "give-up/level",
 }
 _BY_CLASS: dict[str, type[errors.HoldfastError]] = {
     **dict.fromkeys(["retry/unable", "retry/slow", "wait/disk"], errors.Unavailable),
@@ -295,7 +286,7 @@ def error(status: JSON, headers: dict[str, str] | None = None) -> errors.Holdfas
     """The error in a response. Its outcome is that of this one attempt."""
     code, message, headers = status.get("code", 2), str(status.get("message", "invalid response")), headers or {}
     stated = headers.get("holdfast-class", "")
-    fixed = _find(message, _ETCD_ERRORS) or ("" if stated else _find(message, _MEMBER_ERRORS))
+    fixed = _find(message, _ETCD_ERRORS) or ("" if stated else _find(message, _STREAM_ERRORS))
     error_class = fixed or stated or "give-up"
     found = re.match(r"holdfast: ([A-Z_]+): ", message)
     name = found[1] if found else ""
@@ -313,15 +304,9 @@ def error(status: JSON, headers: dict[str, str] | None = None) -> errors.Holdfas
     return failure
 
 
-def unknown_method(path: str) -> errors.HoldfastError:
-    failure = errors.InvalidRequest(f"the member has no method {path}: upgrade the cluster")
-    failure._class = "give-up/level"
-    return failure
-
-
-def is_unsupported(failure: errors.HoldfastError) -> bool:
-    """Whether the request needs newer members, or a higher feature level."""
-    return failure._class == "give-up/level"
+def too_old(lack: str) -> errors.HoldfastError:
+    step = "upgrade the members before their clients, and then run `holdfast upgrade finish`"
+    return errors.InvalidRequest(f"the member {lack}: {step}")
 
 
 def watch_error(reason: str) -> errors.HoldfastError:

@@ -51,7 +51,7 @@ class Conflict(HoldfastError):
 class Taken(Conflict):
     """Other owners have some of the names of `claim_all`. Nothing was claimed or written."""
 
-    #: Each with its namespace first. Members of 0.3.0 name them only in the message.
+    #: Each with its namespace first.
     names: tuple[tuple[str, str], ...] = ()
 
 
