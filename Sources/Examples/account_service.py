@@ -74,7 +74,7 @@ class Service:
         if not all(re.fullmatch(r"[A-Za-z0-9@.+_-]{1,60}", word) for word in words):
             return 400, "each part of the path must have 1 to 60 letters, digits or @.+_-"
         try:
-            # A request must not depend on this process's leadership or partitions.
+            # The client takes locks, so each other thread must say what its writes depend on.
             with self.holdfast.independent():
                 match [method, *words]:
                     case ["PUT", "accounts", account, name, email]:

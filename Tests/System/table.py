@@ -116,7 +116,7 @@ PARTS = [
 
     Part("python-core", tests("python/simulated.py"), GATE,
          short=["elections", "slow_members", "balancer", "names", "all_faults", "inner_waits", "budgets", "suspension",
-                "removed_request", "old_member", "warnings", "mutations_of_scenes"]),
+                "reads_after", "removed_request", "old_member", "warnings", "mutations_of_scenes"]),
     Part("python-cursors", tests("python/cursors.py"), GATE,
          short=["each_event", "without_cursors", "transactions", "waits", "votes", "mutations"]),
     Part("python-services", tests("python/services.py"), GATE),
@@ -129,6 +129,8 @@ PARTS = [
     Part("python-restores", tests("python/restores.py"), GATE, after=BUILD, needs=["etcd-3.5"],
          short=["readers", "token_of_a_partition"]),
     Part("python-tokens", tests("python/tokens.py"), GATE, after=BUILD, needs=["etcd-3.5"]),
+    Part("python-handover", tests("python/handover.py"), GATE, after=BUILD, needs=["python"]),
+    Part("python-web", tests("python/web.py"), GATE, after=BUILD, needs=["python"], short=["steps_of_a_request"]),
     Part("python-queues", tests("python/queues.py"), GATE, after=BUILD, needs=["etcd-3.5"]),
     Part("python-client", tests("python/client.py"), GATE, after=BUILD, needs=["openssl"],
          short=["test_keys", "test_locks", "test_election", "write_on_release", "test_asyncio",

@@ -31,6 +31,8 @@ TTL = 600
 LONG_LEASES = f"--lease-min-ttl={TTL}s"
 # Nor may a block end before its release. simulated.py has the real limit.
 client._holds.BRIEF_SECONDS = DEADLINE_SECONDS
+# Nor may a read in a lost block.
+client._scopes._READ_SECONDS_MIN = DEADLINE_SECONDS
 
 
 @contextlib.contextmanager
@@ -610,54 +612,7 @@ def test_cancelled_cleanup(lab: Lab) -> None:
     asyncio.run(main())
 
 
-@contextlib.contextmanager
-def before_fenced_write(holdfast: AsyncClient, action: Callable[[], Awaitable[object]]) -> Iterator[None]:
-    """Runs the action in another task, when a write has its tokens and is not sent yet."""
-    send = holdfast._cluster.call
-
-    async def call(request: client._calls.Call) -> object:
-        if any("Fence" in header for header in request.headers):
-            await asyncio.ensure_future(action())
-        return await send(request)
-
-    with mock.patch.object(holdfast._cluster, "call", call):
-        yield
-
-
-def test_entered_in_another_task(lab: Lab) -> None:
-    member = lab.member().start()
-    holdfast, blocks = AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)), contextlib.AsyncExitStack()
-
-    async def enter(block: contextlib.AbstractAsyncContextManager[object]) -> object:
-        return await asyncio.create_task(blocks.enter_async_context(block))
-
-    @contextlib.asynccontextmanager
-    async def application() -> AsyncIterator[None]:
-        async with holdfast.lock("migration", ttl=TTL):
-            await holdfast.put("k", "migrated")
-        yield
-
-    async def main() -> None:
-        for block in [application(), holdfast.session(ttl=TTL), holdfast.lock("job", ttl=TTL)]:
-            await enter(block)
-        expect("blocks that outlive their tasks stop no write", await holdfast.delete("k"), 1)
-        with before_fenced_write(holdfast, blocks.aclose):
-            expect("nor does their end", await holdfast.compare_and_set("k", None, "1"))
-        lock = await enter(holdfast.lock("job", ttl=TTL))
-        member.call("/holdfast/v1/locks/release", name="job", token=lock.token)
-        with raises("a write carries the token of such a block", client.LockLost):
-            await holdfast.put("k", "late")
-        expect("another client does not", await asyncio.to_thread(connect(member).delete, "none"), 0)
-        other = await enter(holdfast.lock("other", ttl=TTL))
-        expect("another lock does not depend on it", await holdfast.under(other).compare_and_set("k", "1", "2"))
-        await blocks.aclose()
-
-    # Only the cluster knows of the loss.
-    with mock.patch.object(client._locks.Locks, "_watch_entry", mock.AsyncMock()):
-        asyncio.run(main())
-
-
-def test_blocking_block_in_other_threads(lab: Lab) -> None:
+def test_generator_in_other_threads(lab: Lab) -> None:
     """Web frameworks run each step of a generator in a thread of a pool."""
     member = lab.member().start()
 
@@ -669,22 +624,12 @@ def test_blocking_block_in_other_threads(lab: Lab) -> None:
     def in_thread(step: Callable[[], object]) -> None:
         asyncio.run(asyncio.to_thread(step))
 
-    with connect(member) as holdfast, ThreadPoolExecutor(1) as pool:
-        ways = [in_thread, lambda step: pool.submit(step).result(), lambda step: step()]
-        for first, second in itertools.product(ways, ways):
-            first((lost := steps(holdfast)).__next__)
-            member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
-            with raises("a later step", client.LockLost):
-                second(lost.__next__)
-        with raises("a block that a pool has entered", client.LockLost), contextlib.ExitStack() as stack:
-            pool.submit(stack.enter_context, holdfast.lock("job", ttl=TTL)).result()
-            member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
-            holdfast.put("key", "stale")
-        expect("the writes were fenced", member.get("key"), None)
-        next(closed := steps(holdfast))
-        in_thread(closed.close)
-        holdfast.put("key", "free")
-        expect("the entering thread writes after another has ended the block", member.get("key"), "free")
+    with connect(member) as holdfast:
+        in_thread((lost := steps(holdfast)).__next__)
+        member.call("lease/revoke", ID=member.call("lease/leases")["leases"][0]["ID"])
+        with raises("a later step has no block", client.InvalidRequest):
+            in_thread(lost.__next__)
+        expect("it has written nothing", member.get("key"), None)
 
 
 def test_blocks_do_not_end_unnoticed(lab: Lab) -> None:
@@ -731,39 +676,26 @@ def test_loss_in_a_generator(lab: Lab) -> None:
 
 
 def test_abandoned_generator(lab: Lab) -> None:
-    holdfast = AsyncClient(Settings(lab.member().start().url, timeout=DEADLINE_SECONDS))
-    closed = asyncio.Event()
+    """The event loop closes it in another task, which cannot take its block out of the reader's context."""
+    settings, closed = Settings(lab.member().start().url, timeout=DEADLINE_SECONDS), asyncio.Event()
 
-    async def items() -> AsyncIterator[None]:
+    async def items(holdfast: AsyncClient) -> AsyncIterator[None]:
         try:
             async with holdfast.lock("items", ttl=TTL):
                 yield
         finally:
             closed.set()
 
-    async def write_later() -> None:
-        await closed.wait()
-        await holdfast.put("k", "1")
-
-    async def lock() -> None:
-        async with holdfast.lock("other", ttl=TTL, wait=0):
-            await holdfast.put("k", "1")
-
-    async def start_task() -> None:
-        await closed.wait()
-        await asyncio.create_task(write_later())
-
     async def main() -> None:
-        for go_on in [write_later, lambda: holdfast.put("k", "1"), lock, start_task]:
-            closed.clear()
-            async for _ in items():
-                inside = asyncio.create_task(write_later())
+        async with AsyncClient(settings) as holdfast:
+            async for _ in items(holdfast):
                 break
-            with before_fenced_write(holdfast, closed.wait):
-                await go_on()
-            expect("the task writes after the break", await holdfast.delete("k"), 1)
-            with raises("a task from inside the block keeps the token", client.LockLost):
-                await inside
+            await closed.wait()
+            with raises("the reader is in a block that has ended", client.LockLost):
+                await holdfast.put("k", "1")
+            async with contextlib.aclosing(items(holdfast)) as generator:
+                async for _ in generator:
+                    expect("it can take the lock again", await holdfast.put("k", "1") > 0)
 
     asyncio.run(main())
 
@@ -1186,8 +1118,9 @@ def test_join_outlasts_a_block(lab: Lab) -> None:
         raise asyncio.CancelledError
 
     async def main() -> None:
-        for group in ["inner", "outer"]:
-            await holdfast.create_group(group, 1)
+        with holdfast.independent():
+            for group in ["inner", "outer"]:
+                await holdfast.create_group(group, 1)
         await holdfast.join("outer", "a", start, stop=stop, ttl=TTL)
         expect("a partition waits for a member inside it", steps, ["ended"])
         async with holdfast.session(ttl=TTL) as session:

@@ -15,6 +15,7 @@ from harness import ROOT, Lab, expect, free_port, run, wait_until
 
 PACKAGE = "Sources/Client/Python"
 TESTS_PAGE = "Sources/Manual/tasks/python/python-tests.md"
+WEB_PAGE = "Sources/Manual/tasks/python/python-web.md"
 # With these two, programs that have the default TTL keep their locks on a machine that stalls.
 LONG_LEASES = "--lease-min-ttl=200s"
 SLOW_CLOCK = """
@@ -47,14 +48,14 @@ from holdfast_client import Client, LockLost
 holdfast = Client()
 
 def serve(pipe):
-    while pipe.recv():
+    while True:
         try:
-            pipe.send(holdfast.put("key", "") and "written")
+            pipe.send((pipe.recv() or holdfast).put("key", "") and "written")
         except LockLost:
             pipe.send("rejected")
 
-def write():
-    pipe.send(True)
+def write(client=None):
+    pipe.send(client)
     print(pipe.recv(), flush=True)
 
 for is_lost in [False, True]:
@@ -67,6 +68,8 @@ for is_lost in [False, True]:
             write()
             lock.lost.wait()
     write()
+    with holdfast.lock("job") as lock:
+        write(holdfast.under(lock))
 """
 GEVENT = """
 from gevent import monkey
@@ -210,8 +213,8 @@ def output_of(lab: Lab, program: str) -> list[str]:
 
 
 def test_fork_in_a_block(lab: Lab) -> None:
-    expected = ["written", "written", "written", "rejected", "rejected"]
-    expect("a child sends the token, until an orderly release", output_of(lab, SLOW_CLOCK + CHILDREN), expected)
+    expected = ["written", "rejected", "written", "written", "rejected", "rejected", "written"]
+    expect("a child sends the token, unless it is given a newer one", output_of(lab, SLOW_CLOCK + CHILDREN), expected)
 
 
 def test_gevent(lab: Lab) -> None:
@@ -292,8 +295,8 @@ def test_fixtures_and_earlier_clients(lab: Lab) -> None:
 
 def run_examples(lab: Lab, python: str, environment: dict[str, str]) -> None:
     member = lab.member(LONG_LEASES).start()
-    # The examples of the page about tests run in `test_fixtures`.
-    pages = sorted(set(ROOT.glob("Sources/Manual/**/python*.md")) - {ROOT / TESTS_PAGE})
+    # The examples of these two need packages, and run in `test_fixtures` and in web.py.
+    pages = sorted(set(ROOT.glob("Sources/Manual/**/python*.md")) - {ROOT / TESTS_PAGE, ROOT / WEB_PAGE})
     for page in ["README.md", *(page.relative_to(ROOT) for page in pages)]:
         blocks = re.findall(
             r"^```python\n(.*?)^```$", (ROOT / page).read_text(encoding="utf-8"), re.DOTALL | re.MULTILINE

@@ -93,7 +93,7 @@ def test_transact(lab):
         return number
 
     with ThreadPoolExecutor(4) as pool:
-        numbers = sorted(pool.map(lambda _: holdfast.transact(count, attempts=10_000), range(20)))
+        numbers = sorted(pool.map(lambda _: other.transact(count, attempts=10_000), range(20)))
     expect("each run that commits has the latest value", numbers, list(range(1, 21)))
     for publishes in [False, True]:
         holdfast.delete("k/", prefix=True)

@@ -6,12 +6,12 @@ PYTHON_SEEDS  ten programs run for each (15)
 import asyncio
 import contextlib
 import contextvars
-import functools
 import os
+import pickle
 import queue
 import random
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from unittest import mock
@@ -19,21 +19,24 @@ from unittest import mock
 from client import TTL, command, connect, raises
 from holdfast_client import (
     AsyncClient,
+    Busy,
     Client,
     Hold,
+    HoldfastError,
     InvalidRequest,
     LockLost,
     Outcome,
     Partition,
+    Put,
     Settings,
+    Stopped,
     Unavailable,
-    _scopes,
+    _blocks,
 )
-from holdfast_client._blocks import Block, Caller, OpenBlocks
 from holdfast_client._calls import Call
 from holdfast_client._threads import run_blocking
 
-from harness import Failure, Lab, Member, expect, programs, run
+from harness import Failure, Lab, expect, programs, run
 from harness.checks import DEADLINE_SECONDS
 
 SEEDS = range(10 * int(os.environ.get("PYTHON_SEEDS", "15")))
@@ -45,32 +48,33 @@ class Record:
 
     hold: Hold | None
     leave: Callable[[], object]
-    entered_at: int
-    left_at: int = 0
-    was_lost: bool = False
+    is_released: bool = False
+
+    @property
+    def has_token(self) -> bool:
+        return bool(self.hold and self.hold.fence)
 
 
 @dataclass(eq=False)
 class Actor:
-    """A thread or a task, with the blocks that it has entered, and those in which it was started."""
+    """A thread or a task, with the blocks in which it was started, and those that it has entered."""
 
-    caller: Caller
     context: contextvars.Context
-    own: list[Record] = field(default_factory=list)
     around: list[Record] = field(default_factory=list)
-    has_first_context: bool = False
+    own: list[Record] = field(default_factory=list)
 
 
 class Program:
-    """Threads and tasks of one client start, end, enter and leave blocks. The oracle reads the whole history."""
+    """Threads and tasks of one client start, enter and leave blocks, and write. The oracle reads the whole history."""
 
     def __init__(self, seed: int) -> None:
-        self.chance, self.time, self.records = random.Random(seed), 0, list[Record]()
-        self.client, self.sent = Client("127.0.0.1:1")._core, list[str]()
-        self.client._cluster.call = self.call
-        self.actor = Actor(Caller(object(), None), contextvars.Context())
-        self.actors, self.began_at = [self.actor], {self.actor.caller.thread: 0}
-        self.groups = [object(), object()]
+        self.chance = random.Random(seed)
+        self.actor = Actor(contextvars.Context())
+        self.actors = [self.actor]
+        self.locks = list[Hold]()
+        self.sent = list[str]()
+        #: "lock" or "unmarked write", whichever has come first.
+        self.first_use = ""
 
     async def call(self, call: Call) -> object:
         call.check()
@@ -78,10 +82,11 @@ class Program:
         return {}
 
     def play(self) -> None:
-        threads = mock.Mock(enumerate=lambda: list(self.began_at), current_thread=lambda: self.actor.caller.thread)
-        with mock.patch.multiple(_scopes, threading=threads, current_caller=lambda: self.actor.caller,
-                                 _is_first_context=lambda: self.actor.has_first_context):
-            steps = [self.enter, self.leave, self.leave, self.lose, self.start, self.end, self.write, self.in_copy]
+        thread = threading.current_thread()
+        with mock.patch.object(_blocks, "current_caller", lambda: _blocks.Caller(thread, None, self.actor)):
+            self.client = Client("127.0.0.1:1")._core
+            self.client._cluster.call = self.call
+            steps = [self.enter, self.enter, self.leave, self.leave, self.lose, self.start, self.write, self.write]
             try:
                 for self.time in range(1, 120):
                     self.actor = self.chance.choice(self.actors)
@@ -92,28 +97,42 @@ class Program:
                     while self.actor.own:
                         self.actor.context.run(self.leave)
 
+    def allows(self, use: str) -> bool:
+        self.first_use = self.first_use or use
+        return self.first_use == use
+
+    def compare(self, action: Callable[[], object], expected: type | None) -> None:
+        found = None
+        try:
+            action()
+        except HoldfastError as error:
+            found = type(error)
+        if found is not expected:
+            names = [kind.__name__ if kind else "success" for kind in [found, expected]]
+            raise Failure(f"step {self.time}: {names[0]} instead of {names[1]}")
+
     def enter(self) -> None:
-        if sum(not record.left_at for record in self.records) > 8:
+        if len(self.actor.around + self.actor.own) >= 12:
             return
-        kind, hold = self.chance.choice(["lock", "lock", "partition", "partition", "session", "independent"]), None
+        kind = self.chance.choice(["lock", "lock", "lock", "session", "independent"])
         if kind == "independent":
-            (block := self.client.independent()).__enter__()
-        else:
-            fences = [] if kind == "session" else [f"held/{self.time}=1"]
-            hold = Hold(self.client._cluster, kind, fences=fences)
-            hold._group = self.chance.choice(self.groups) if kind == "partition" else hold
-            run_blocking((inside := self.client._inside(hold)).__aenter__())
-
-        def leave() -> object:
-            return run_blocking(inside.__aexit__(None, None, None)) if hold else block.__exit__(None, None, None)
-
-        self.records.append(Record(hold, leave, self.time))
-        self.actor.own.append(self.records[-1])
+            blocks = contextlib.ExitStack()
+            blocks.enter_context(self.client.independent())
+            return self.actor.own.append(Record(None, blocks.close))
+        hold = Hold(self.client._cluster, kind, fences=[f"held/{self.time}=1"] if kind == "lock" else [])
+        if kind == "lock":
+            self.compare(lambda: self.client._asking_for("lock"), None if self.allows("lock") else InvalidRequest)
+            if not self.allows("lock"):
+                return
+            self.locks.append(hold)
+        inside = self.client._inside(hold)
+        run_blocking(inside.__aenter__())
+        self.actor.own.append(Record(hold, lambda: run_blocking(inside.__aexit__(None, None, None))))
 
     def leave(self) -> None:
         if self.actor.own:
             record = self.actor.own.pop()
-            record.left_at, record.was_lost = self.time, bool(record.hold and not record.hold.valid)
+            record.is_released = not record.hold or record.hold.valid
             with contextlib.suppress(LockLost):
                 record.leave()
             if record.hold:
@@ -124,48 +143,30 @@ class Program:
             hold._lose("the test ends it", is_expected=True)
 
     def start(self) -> None:
-        parent, context = self.actor, contextvars.copy_context()
-        if parent.caller.thread is self.actors[0].caller.thread and self.chance.random() < 0.6:
-            self.actors.append(Actor(Caller(parent.caller.thread, object()), context, [], parent.around + parent.own))
+        if self.chance.random() < 0.7:
+            self.actors.append(Actor(contextvars.copy_context(), self.actor.around + self.actor.own))
         else:
-            context = self.chance.choice([context, contextvars.Context()])
-            self.actors.append(Actor(Caller(object(), None), context, has_first_context=True))
-            self.began_at[self.actors[-1].caller.thread] = self.time
-
-    def end(self) -> None:
-        if not self.actor.own and self.actor is not self.actors[0]:
-            self.actors.remove(self.actor)
-            if self.actor.caller.task is None:
-                del self.began_at[self.actor.caller.thread]
-
-    def in_copy(self) -> None:
-        """Another thread writes in a copy of a task's context, as with `asyncio.to_thread`."""
-        task, threads = self.actor, list(self.began_at)[1:]
-        if task.caller.task is not None and threads:
-            around = task.around + task.own
-            self.actor = Actor(Caller(self.chance.choice(threads), None), contextvars.copy_context(), [], around)
-            self.actor.context.run(self.write)
+            self.actors.append(Actor(contextvars.Context()))
 
     def write(self) -> None:
+        under = self.locks[-1:] if self.chance.random() < 0.3 else []
         inside = self.actor.around + self.actor.own
-        last = max((place for place, record in enumerate(inside) if not record.hold), default=-1)
-        needed, others = [record.hold for record in inside[last + 1 :]], list[Hold]()
-        if last < 0 and not any(hold.fence for hold in needed):
-            began_at = self.began_at[self.actor.caller.thread]
-            others = [one.hold for one in self.records if one.hold and one.hold.fence
-                      if not one.left_at or (one.was_lost and one.entered_at < began_at < one.left_at)]
-        must_fail = not all(hold.valid for hold in needed + others)
-        try:
-            run_blocking(self.client.put("key", ""))
-        except LockLost:
-            if not must_fail:
-                raise Failure(f"step {self.time}: an unrelated write has failed") from None
-            return
-        if must_fail:
-            raise Failure(f"step {self.time}: a stale write was sent")
-        groups = {hold.fence: hold._group for hold in others} | {hold.fence: hold for hold in needed if hold.fence}
-        if sorted(id(groups.get(fence)) for fence in self.sent) != sorted(map(id, set(groups.values()))):
-            raise Failure(f"step {self.time}: wrong tokens {self.sent} for {list(groups)}")
+        independent = [place for place, record in enumerate(inside) if not record.hold]
+        inside = inside[max(independent, default=-1) + 1 :]
+        needed = under + [
+            record.hold
+            for place, record in enumerate(inside)
+            if not (record.is_released and (under or any(later.has_token for later in inside[place + 1 :])))
+        ]
+        tokens = {hold.fence for hold in needed if hold.fence}
+        is_marked = tokens or independent or self.actor is self.actors[0]
+        expected = None if all(hold.valid for hold in needed) else LockLost
+        if not is_marked and not self.allows("unmarked write"):
+            expected = InvalidRequest
+        client = self.client.under(*under) if under else self.client
+        self.compare(lambda: run_blocking(client.put("key", "")), expected)
+        if not expected and sorted(self.sent) != sorted(tokens):
+            raise Failure(f"step {self.time}: wrong tokens {self.sent} for {tokens}")
 
 
 def first_failure() -> str:
@@ -182,74 +183,181 @@ def test_random_programs(_: Lab) -> None:
 
 
 def test_mutations(_: Lab) -> None:
-    contains, lose, choose = Block.contains, OpenBlocks.lose, _scopes.one_of_each_group
+    holds_of, leave = _blocks.holds_of, _blocks.leave
 
-    def poison_all(blocks: OpenBlocks[Hold], hold: Hold, threads: list[object]) -> None:
-        lose(blocks, hold, threads)
-        blocks._kept = dict.fromkeys(threads, hold)
+    def only_open(blocks: list[_blocks.Block], has_newer_token: bool) -> list[Hold]:
+        return holds_of([block for block in blocks if not (block.hold and block.has_ended)], has_newer_token)
 
-    for name, finding, target, attribute, mutation in [
-        ("no block, no tokens", "", OpenBlocks, "of", lambda *_: []),
-        ("threads forget a loss", "stale", OpenBlocks, "lose", lambda blocks, hold, _: blocks.release(hold)),
-        ("earlier threads keep a loss", "unrelated", OpenBlocks, "lose", poison_all),
-        ("threads inherit blocks", "", Block, "contains", lambda one, caller, _: contains(one, caller, lambda: False)),
-        ("tasks forget a block", "", Block, "contains", lambda one, *rest: not one.has_ended and contains(one, *rest)),
-        ("a token for each partition", "wrong", _scopes, "one_of_each_group", lambda holds, *_: list(holds)),
-        ("any partition will do", "stale", _scopes, "one_of_each_group",
-         lambda holds, group_of, _: choose(holds, group_of, lambda _: False)),
+    for name, target, attribute, mutation in [
+        ("unmarked writes pass", _blocks.Usage, "admit_write", lambda *_: None),
+        ("a lock may follow them", _blocks.Usage, "ask_for", lambda *_: None),
+        ("tasks forget a block", _blocks, "holds_of", only_open),
+        ("under keeps a released block", _blocks, "holds_of", lambda blocks, _: holds_of(blocks, False)),
+        ("a lost block counts as released", _blocks, "leave", lambda block, is_lost: leave(block, False)),
+        ("a new block drops the others", _blocks, "_without_hidden", lambda _: []),
     ]:
         with mock.patch.object(target, attribute, mutation):
             found = first_failure()
-        expect(f"the mutation `{name}` is detected: {found}", bool(found) and finding in found)
+        expect(f"the mutation `{name}` is detected: {found}", bool(found))
 
 
-@contextlib.contextmanager
-def lost_unnoticed(member: Member, holdfast: Client) -> Iterator[Hold]:
-    """Only the cluster knows of the loss, until the block ends."""
-    with (
-        mock.patch("holdfast_client._locks.Locks._watch_entry", mock.AsyncMock()),
-        raises("the block ends with its loss", LockLost),
-        holdfast.lock("job", ttl=TTL) as lock,
-    ):
-        member.call("/holdfast/v1/locks/release", name="job", token=lock.token)
-        yield lock
+def test_chain_of_tasks(_: Lab) -> None:
+    """Each task starts the next one inside its blocks, as the requests of one connection can."""
+    cluster = Client("127.0.0.1:1")._cluster
+
+    def step(holds: list[Hold | None]) -> contextvars.Context:
+        blocks = [_blocks.enter(hold) for hold in holds]
+        inherited = contextvars.copy_context()
+        for block in blocks:
+            _blocks.leave(block, is_lost=False)
+        return inherited
+
+    for around in [[], [None]]:
+        context = contextvars.Context()
+        for number in range(100):
+            context = context.run(step, [*around, Hold(cluster, "lock", fences=[f"held/job={number}"])])
+        expect("its blocks do not pile up", len(context[_blocks.SCOPE]) <= 4)
+
+
+def error_in_thread(action: Callable[..., object], *arguments: object) -> str:
+    with ThreadPoolExecutor(1) as pool:
+        error = pool.submit(contextvars.Context().run, action, *arguments).exception()
+    return f"{type(error).__name__}: {error}" if error else ""
+
+
+def test_asking_counts(lab: Lab) -> None:
+    member = lab.member().start()
+    stopped = threading.Event()
+    stopped.set()
+
+    def stand_by(holdfast: Client) -> None:
+        with contextlib.suppress(Busy), holdfast.leadership("boss", wait=0, ttl=TTL):
+            raise Failure("it has won")
+
+    def consume(holdfast: Client) -> None:
+        with contextlib.suppress(Stopped), holdfast.consume("topic", "name", stop=stopped):
+            pass
+
+    requests = {
+        "leadership": stand_by,
+        "consume": consume,
+        "campaign": lambda holdfast: holdfast.campaign("boss", "", print, stop=stopped),
+        "follow_feed": lambda holdfast: holdfast.follow_feed("name", "k", rebuild=print, apply=print, stop=stopped),
+        "work": lambda holdfast: holdfast.work("queue", print, stop=stopped),
+        "join": lambda holdfast: holdfast.join("group", "name", print, stop=stopped),
+        "consume_group": lambda holdfast: holdfast.consume_group("topic", "group", "name", print, stop=stopped),
+    }
+    with connect(member).leadership("boss", ttl=TTL):
+        for name, ask in requests.items():
+            holdfast = connect(member)
+            expect(f"`{name}` comes first", error_in_thread(ask, holdfast), "")
+            errors = [error_in_thread(holdfast.put, "key", "")]
+            holdfast = connect(member)
+            expect("or a thread's write", error_in_thread(holdfast.put, "key", ""), "")
+            errors.append(error_in_thread(ask, holdfast))
+            for error in errors:
+                words = ["InvalidRequest", "holdfast.under(lock)", "holdfast.independent()"]
+                expect("the second raises, and says what to write", all(word in error for word in words))
+            expect("the first goes on", error_in_thread(holdfast.put, "key", ""), "")
+    holdfast = connect(member)
+    with holdfast.session(ttl=TTL):
+        expect("a session is no lock", error_in_thread(holdfast.put, "key", ""), "")
+
+
+def test_async_with(lab: Lab) -> None:
+    member = lab.member().start()
+    settings = Settings(member.url, timeout=DEADLINE_SECONDS)
+    outer = AsyncClient(settings)
+
+    async def main() -> None:
+        async with outer:
+            async with outer.lock("job", ttl=TTL) as lock, AsyncClient(settings) as inner:
+                call = await inner._write_call("", {})
+                expect("it keeps the tokens of the blocks around it", call.headers, [f"Holdfast-Fence: {lock.fence}"])
+            expect("its tasks can write", await asyncio.create_task(outer.put("key", "")) > 0)
+        async with AsyncClient(settings):
+            with raises("that ends with it, and is only for its own client", InvalidRequest):
+                await outer.put("key", "")
+
+    asyncio.run(main())
+
+
+def test_new_block_ignores_a_released_one(lab: Lab) -> None:
+    holdfast, stop = connect(lab.member().start()), threading.Event()
+    holdfast.create_group("group", 1)
+    holdfast.enqueue("queue", "item")
+
+    def write(_: object) -> None:
+        holdfast.put("key", "new")
+        stop.set()
+
+    def in_lock() -> None:
+        with holdfast.lock("other", ttl=TTL) as lock:
+            lock.write_on_release(Put("key", "new"))
+
+    blocks = {
+        "lock": in_lock,
+        "campaign": lambda: holdfast.campaign("boss", "", write, ttl=TTL),
+        "follow_feed": lambda: holdfast.follow_feed("name", "none/", rebuild=write, apply=print, stop=stop, ttl=TTL),
+        "work": lambda: holdfast.work("queue", write, stop=stop, ttl=TTL),
+        "join": lambda: holdfast.join("group", "name", write, stop=stop, ttl=TTL),
+    }
+    with holdfast.lock("job", ttl=TTL):
+        released = contextvars.copy_context()
+    with contextlib.suppress(LockLost), holdfast.lock("job", ttl=TTL) as lock:
+        lost = contextvars.copy_context()
         lock._lose("the test ends it", is_expected=True)
+    for name, block in blocks.items():
+        stop.clear()
+        with raises(f"`{name}` fails in a lost block", LockLost):
+            lost.run(block)
+        released.run(block)
+        expect("and works in a released one", holdfast.delete("key"), 1)
+    expect("the error names the way out", "independent()" in error_in_thread(released.run, holdfast.put, "key", ""))
 
 
-def test_threads(lab: Lab) -> None:
+def test_release_during_a_write(lab: Lab) -> None:
+    holdfast, blocks, tokens = connect(lab.member().start()), contextlib.ExitStack(), list[int]()
+    send, holder = holdfast._cluster.call, contextvars.Context()
+
+    async def call(request: Call) -> object:
+        if request.path == "/v3/kv/put":
+            tokens.append(len(request.headers))
+            holder.run(blocks.close)
+        return await send(request)
+
+    def job() -> None:
+        with holdfast.lock("inner", ttl=TTL):
+            holdfast.put("key", "")
+
+    holder.run(blocks.enter_context, holdfast.lock("outer", ttl=TTL))
+    with mock.patch.object(holdfast._cluster, "call", call):
+        holder.copy().run(job)
+    expect("a write in a new block is retried without the released token", tokens, [2, 1])
+
+
+def test_pickles(lab: Lab) -> None:
     member = lab.member().start()
     holdfast = connect(member)
-
-    def error_in(pool: ThreadPoolExecutor, write: Callable[[str, str], object] = holdfast.put) -> type | None:
-        return (error := pool.submit(write, "key", "").exception()) and type(error)
-
-    with ThreadPoolExecutor(1) as early, ThreadPoolExecutor(1) as late:
-        with holdfast.lock("job", ttl=TTL):
-            expect("a thread writes in a block", error_in(early), None)
-            copied = functools.partial(contextvars.copy_context().run, holdfast.put)
-        expect("and after its release", error_in(early), None)
-        expect("but not in a copy of the block's context", error_in(early, copied), LockLost)
-        with lost_unnoticed(member, holdfast):
-            expect("the cluster rejects the writes of all threads", [error_in(early), error_in(late)], [LockLost] * 2)
-            expect("but not those of another client", error_in(late, connect(member).put), None)
-            expect("nor independent ones", error_in(late, holdfast.independent()(holdfast.put)), None)
-        expect("a thread that began in the block keeps its token", [error_in(early), error_in(late)], [None, LockLost])
-        with holdfast.lock("job", ttl=TTL) as lock:
-            expect("also beside a new block", "holdfast.under" in str(late.submit(holdfast.put, "key", "").exception()))
-            expect("unless it is given that", error_in(late, holdfast.under(lock).put), None)
-
-
-def test_interrupted_block(lab: Lab) -> None:
-    holdfast = connect(lab.member().start())
-    for interruption in [KeyboardInterrupt, SystemExit]:
-        with ThreadPoolExecutor(1) as pool:
-            with contextlib.suppress(interruption), holdfast.lock("job", ttl=TTL):
-                pool.submit(holdfast.put, "key", "first").result()
-                raise interruption
-            with holdfast.lock("job", ttl=TTL, wait=0):
-                error = pool.submit(holdfast.put, "key", "late").exception()
-            expect(f"after {interruption.__name__} the block's thread cannot write", type(error), LockLost)
-            expect("but the thread that had the block can", holdfast.compare_and_set("key", "first", ""))
+    with holdfast.locks(["a", "b"], ttl=TTL) as lock:
+        stored = pickle.dumps(holdfast.under(lock))
+        for_tasks = pickle.dumps(AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)).under(lock))
+        with holdfast.independent():
+            expect("the copy writes while the lock is held", pickle.loads(stored).put("key", "") > 0)
+            expect("also under asyncio", asyncio.run(pickle.loads(for_tasks).put("key", "")) > 0)
+            expect("the jobs of a process share a client", pickle.loads(stored)._cluster, pickle.loads(stored)._cluster)
+            with raises("it does not wait for its own lock", InvalidRequest), pickle.loads(stored).lock("a", ttl=TTL):
+                pass
+            with raises("another cluster cannot check it", LockLost):
+                connect(lab.member().start()).under(pickle.loads(stored)).put("key", "")
+    with raises("the cluster rejects it after the release", LockLost):
+        pickle.loads(stored).put("key", "late")
+    with contextlib.suppress(LockLost), holdfast.lock("a", ttl=TTL) as lock, holdfast.independent():
+        lock._lose("the cluster does not know yet", is_expected=True)
+        with raises("a loss before the pickle counts", LockLost):
+            pickle.loads(pickle.dumps(holdfast.under(lock))).put("key", "late")
+    with mock.patch.dict(os.environ, HOLDFAST_USER="ann:secret"):
+        expect("a password from the environment stays there", b"secret" not in pickle.dumps(Client().under(lock)))
 
 
 def test_tokens_for_other_processes(lab: Lab) -> None:
@@ -274,64 +382,13 @@ def test_tokens_for_other_processes(lab: Lab) -> None:
         other.put("key", "late")
 
 
-def test_pool_of_a_task(lab: Lab) -> None:
-    member, may_write = lab.member().start(), threading.Event()
-    holdfast = connect(member)
-
-    async def main() -> None:
-        loop = asyncio.get_running_loop()
-        loop.set_default_executor(ThreadPoolExecutor(1))
-        async with AsyncClient(Settings(member.url, timeout=DEADLINE_SECONDS)).lock("job", ttl=TTL):
-            await asyncio.to_thread(holdfast.put, "key", "")
-            outliving = asyncio.create_task(asyncio.to_thread(lambda: (may_write.wait(), holdfast.put("key", ""))))
-        may_write.set()
-        with raises("the thread of `to_thread` keeps the token, as its task does", LockLost):
-            await outliving
-        expect("later jobs of that thread do not", await loop.run_in_executor(None, holdfast.delete, "key"), 1)
-
-    asyncio.run(main())
-
-
-def test_release_during_a_write(lab: Lab) -> None:
-    holdfast, blocks, tokens = connect(lab.member().start()), contextlib.ExitStack(), list[int]()
-    send = holdfast._core._cluster.call
-
-    def next_block() -> None:
-        blocks.close()
-        blocks.enter_context(holdfast.lock("job", ttl=TTL))
-
-    async def call(request: Call) -> object:
-        if request.path == "/v3/kv/put" and len(tokens) < 5:
-            tokens.append(len(request.headers))
-            holder.submit(next_block).result()
-        return await send(request)
-
-    with ThreadPoolExecutor(1) as holder, mock.patch.object(holdfast._core._cluster, "call", call):
-        holder.submit(next_block).result()
-        holdfast.put("key", "")
-        expect("the write is retried once, however fast blocks follow each other", tokens, [1, 0])
-        holder.submit(blocks.close).result()
-
-
 def test_many_tokens(lab: Lab) -> None:
-    member, stop, begun = lab.member().start(), threading.Event(), queue.Queue[object]()
-    holdfast = connect(member)
-    holdfast.create_group("orders", 40)
-    with ThreadPoolExecutor(1) as pool:
-        pool.submit(holdfast.join, "orders", "a", lambda one: (begun.put(one), one.stopped.wait()), stop=stop, ttl=TTL)
-        try:
-            for _ in range(40):
-                begun.get(timeout=DEADLINE_SECONDS)
-            with contextlib.ExitStack() as blocks:
-                for number in range(16):
-                    expect(f"40 partitions and {number} locks fit", holdfast.put("key", str(number)) > 0)
-                    contextvars.Context().run(blocks.enter_context, holdfast.lock(f"job/{number}", ttl=TTL))
-                with raises("one more does not", InvalidRequest):
-                    holdfast.put("key", "too many")
-                with holdfast.independent():
-                    expect("that write was not applied", holdfast.compare_and_set("key", "15", ""))
-        finally:
-            stop.set()
+    holdfast = connect(lab.member().start())
+    with holdfast.locks([f"job/{number}" for number in range(16)], ttl=TTL):
+        expect("16 locks fit", holdfast.put("key", "16") > 0)
+        with holdfast.lock("one more", ttl=TTL), raises("one more does not", InvalidRequest):
+            holdfast.put("key", "too many")
+    expect("that write was not applied", holdfast.get("key").text, "16")
 
 
 def test_partition_tokens(lab: Lab) -> None:
@@ -339,7 +396,7 @@ def test_partition_tokens(lab: Lab) -> None:
     member, stop, begun = lab.member().start(), threading.Event(), queue.Queue[Partition]()
     holdfast, group = connect(member), "a b,c=d"
     holdfast.create_group(group, 2)
-    with ThreadPoolExecutor(2) as pool, mock.patch("holdfast_client._wire.escape", return_value="composed"):
+    with ThreadPoolExecutor(2) as pool:
         try:
             for name, count in [("a", 2), ("b", 1)]:
                 pool.submit(holdfast.join, group, name, lambda one: (begun.put(one), one.stopped.wait()),

@@ -48,6 +48,7 @@ from .errors import (
     Unavailable,
     WrongCluster,
 )
+from .web import ASGIMiddleware, WSGIMiddleware
 
 if TYPE_CHECKING:
     from .aio import AsyncClient
@@ -63,11 +64,11 @@ else:
 
 
 __all__ = [
-    "AsyncCache", "AsyncClient", "AsyncFollower", "AsyncTransaction", "Busy", "Bytes", "Cache", "Claim", "Client",
-    "Condition", "Conflict", "Consumer", "Delete", "Enqueue", "Event", "FailedItem", "Follower", "Get", "HeldLock",
-    "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "Items", "KeyValue", "LimitReached", "Listing",
-    "LockLost", "Member", "Message", "Messages", "NotFound", "Outcome", "Partition", "PartitionConsumer",
+    "ASGIMiddleware", "AsyncCache", "AsyncClient", "AsyncFollower", "AsyncTransaction", "Busy", "Bytes", "Cache",
+    "Claim", "Client", "Condition", "Conflict", "Consumer", "Delete", "Enqueue", "Event", "FailedItem", "Follower",
+    "Get", "HeldLock", "HistoryGone", "Hold", "HoldfastError", "InvalidRequest", "Items", "KeyValue", "LimitReached",
+    "Listing", "LockLost", "Member", "Message", "Messages", "NotFound", "Outcome", "Partition", "PartitionConsumer",
     "PartitionMessages", "PartitionTable", "PermissionDenied", "Put", "QueueItem", "QueueStatus", "Reader", "Session",
-    "Settings", "Stop", "Stopped", "Taken", "TopicStatus", "Transaction", "TransactionResult", "Unavailable", "Writes",
-    "WrongCluster", "fence_transaction", "fence_transaction_async",
+    "Settings", "Stop", "Stopped", "Taken", "TopicStatus", "Transaction", "TransactionResult", "Unavailable",
+    "WSGIMiddleware", "Writes", "WrongCluster", "fence_transaction", "fence_transaction_async",
 ]

@@ -39,7 +39,7 @@ class Campaigns(Locks):
         is set. After LockLost, Unavailable and LimitReached it starts again. The other arguments are those of `lock`.
         """
         return await self._at_each_turn(
-            f"the winner of {name}",
+            f"leadership of {name}",
             lambda: self.leadership(name, value, stop=stop, ttl=ttl, max_hold=max_hold, lock_delay=lock_delay),
             work,
             stop,
@@ -52,7 +52,7 @@ class Campaigns(Locks):
         work: Callable[[HeldLock], Awaitable[_Result]],
         stop: Stop | None,
     ) -> _Result | None:
-        backoff, around = Backoff(self._runtime), self._check()
+        backoff, around = Backoff(self._runtime), self._asking_for(title)._check()
         while not is_stopped(stop):
             has_begun = False
             try:
@@ -68,7 +68,7 @@ class Campaigns(Locks):
                 if is_stopped(stop) if has_begun else error.code == "STALE_TOKEN":
                     raise
                 seconds = around()
-                log.warning("%s starts again after: %s", title, error.message)
+                log.warning("the work for the %s starts again after: %s", title, error.message)
                 await backoff.pause(seconds)
         return None
 

@@ -362,7 +362,7 @@ class Feeds(Campaigns):
         """
         if not name:
             raise ValueError("the name of the feed is empty")
-        follower = _Follower(self, name, prefix, rebuild, apply)
+        follower = _Follower(self._asking_for(f"feed {name}"), name, prefix, rebuild, apply)
         try:
             await self._at_each_turn(f"feed {name}", lambda: follower.turn(ttl, stop), follower.run, stop)
         except RESTARTING:

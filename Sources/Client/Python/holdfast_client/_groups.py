@@ -111,4 +111,5 @@ class Groups(Topics, Partitions):
 
         path = f"{_PARTITIONS}/consume"
         fields = {"topic": topic, "partitions": partitions, "key": "function" if key else ""}
-        await self._stay(path, fields, group, name, consume, stop, ttl, metadata, weight, zone, grace)
+        client = self._for_worker(group)
+        await client._stay(path, fields, group, name, consume, stop, ttl, metadata, weight, zone, grace)

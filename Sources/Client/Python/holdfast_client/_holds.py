@@ -8,7 +8,7 @@ import threading
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 
 from . import _wire
-from ._blocks import Block
+from ._blocks import Block, Caller
 from ._calls import SILENCE_SECONDS, Call, Check, seconds_left, unchecked
 from ._cluster import Cluster, log
 from ._runtime import Backoff, Task, cancellations
@@ -31,6 +31,7 @@ _CLEANUP_SECONDS = 60
 # A wait does not count the time in which the machine is suspended.
 _WAIT_SECONDS_MAX = 1.0
 _WORK_POLL_SECONDS = 0.1
+_OF_OTHER_PROCESS = "it belongs to another process"
 
 
 def process_label() -> str:
@@ -102,11 +103,8 @@ class Hold:
         self._cluster_id: str = parent._cluster_id if parent else ""
         self._deadline = math.inf
         self._reason = ""
-        self._block: Block[Hold | None] | None = None
-        #: Holds with one group are lost together.
-        self._group: object = self
-        #: After a fork in its block: one byte that all these processes share, which is 1 after an orderly release.
-        self._shared_release: memoryview | None = None
+        self._block: Block | None = None
+        self._entered_by: Caller | None = None
         self._listeners: list[Callable[[], None]] = []
         #: One event for each thread that waits for its loss. Holds that always have the same deadline share the list.
         self._waiters: list[threading.Event] = []
@@ -132,7 +130,13 @@ class Hold:
 
     @property
     def _is_inherited(self) -> bool:
+        """Whether it has come from another process, by a fork or in a pickle."""
         return self._cluster.runtime.process() != self._process
+
+    @property
+    def _is_only_a_token(self) -> bool:
+        """This process does not see the renewals of another one, so only the cluster can check such a hold."""
+        return self._is_inherited and bool(self.fence) and not self._reason
 
     @property
     def _has_left_block(self) -> bool:
@@ -140,12 +144,7 @@ class Hold:
 
     @property
     def _was_valid_at_exit(self) -> bool:
-        return bool((self._block and self._block.is_released) or (self._shared_release and self._shared_release[0]))
-
-    @property
-    def _is_finished(self) -> bool:
-        """Whether its block has ended in order, so that the threads that go on no longer work for it."""
-        return self._was_valid_at_exit and not (self._block and self._block.is_interrupted)
+        return bool(self._block and self._block.is_released)
 
     def _has_work(self) -> bool:
         return any(self._cluster.runtime.now() < until for until in list(self._work.values()))
@@ -172,7 +171,7 @@ class Hold:
 
     def _why_lost(self) -> str:
         if self._is_inherited:
-            return "it belongs to the process before the fork"
+            return self._reason or _OF_OTHER_PROCESS
         reason = self._reason or (self._parent._why_lost() if self._parent else "")
         return reason or (self._why_late() if self._cluster.runtime.now() >= self._deadline else "")
 
@@ -243,7 +242,7 @@ class Lease:
     def check(self) -> float:
         """Raises LockLost once it is not renewed any more."""
         if self._end or self._runtime.process() != self._process:
-            raise LockLost(f"{self.name} is lost: {self._end or 'it belongs to the process before the fork'}")
+            raise LockLost(f"{self.name} is lost: {self._end or _OF_OTHER_PROCESS}")
         return math.inf
 
     def why_late(self) -> str:

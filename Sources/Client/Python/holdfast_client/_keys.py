@@ -327,6 +327,7 @@ class Keys(Sessions):
             try:
                 # A healthy member may wait for memory before it rejects a large page.
                 call = Call("/v3/kv/range", request, headers=[cursor.header], silence=math.inf, meanwhile=decode_page)
+                call.check = self._check_of_read()
                 page = await self._cluster.call(call)
             except LimitReached as error:
                 if error._class not in ("split", "wait/memory") or request["limit"] == 1:

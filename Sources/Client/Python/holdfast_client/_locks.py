@@ -7,6 +7,7 @@ import threading
 from collections.abc import AsyncIterator, Sequence
 
 from . import _wire
+from ._blocks import current_caller
 from ._calls import Check
 from ._cluster import log
 from ._cursors import Cursor
@@ -14,7 +15,6 @@ from ._entries import LOCKS, Entry, Terms
 from ._holds import Hold, LossEvent, Session, check_of, process_label
 from ._keys import Delete, Keys, KeyValue, Put
 from ._runtime import Backoff, Task
-from ._scopes import SCOPE, current_caller
 from ._stop import POLL_SECONDS, Stop
 from ._wire import Bytes
 from .errors import (
@@ -176,14 +176,10 @@ class Locks(Keys):
     async def _holding(self, terms: Terms, wait: float | None, max_hold: float | None) -> AsyncIterator[HeldLock]:
         if not 0 <= terms.delay < math.inf:
             raise ValueError("lock_delay must be at least 0 seconds")
-        self._reject_held(terms, is_endless=wait is None and terms.fields.get("mode", "EXCLUSIVE") == "EXCLUSIVE")
-        # A task that has outlived the block of this lock does not depend on that hold while it has the lock again.
-        ended = [block for block in SCOPE.get() if block.has_ended]
-        earlier = [block for block in ended if block.hold and _resources(block.hold._fences) & terms.resources]
-        SCOPE.set(tuple(block for block in SCOPE.get() if block not in earlier))
+        client = self._asking_for(terms.title)
+        client._reject_held(terms, is_endless=wait is None and terms.fields.get("mode", "EXCLUSIVE") == "EXCLUSIVE")
         async with contextlib.AsyncExitStack() as afterwards:
-            afterwards.callback(lambda: SCOPE.set((*earlier, *SCOPE.get())))
-            entry, session = await self._acquire(terms, self._until(wait), self._check())
+            entry, session = await client._acquire(terms, self._until(wait), client._check())
             afterwards.push_async_callback(entry.leave)
             hold = entry.hold = HeldLock(entry, session)
             hold._deadline, tasks, name = self._until(max_hold), list[Task](), f"holdfast {hold.name}"
@@ -210,10 +206,9 @@ class Locks(Keys):
         held = [
             fence
             for hold in self._holds()
-            if hold.valid and self._cluster.shares_endpoint_with(hold._cluster)
+            if (hold.valid or hold._is_only_a_token) and self._cluster.shares_endpoint_with(hold._cluster)
             # With a second client, a wait with a limit or in another task can end.
-            if hold._cluster is self._cluster
-            or (is_endless and hold._block and hold._block.entered_by == current_caller())
+            if hold._cluster is self._cluster or (is_endless and hold._entered_by == current_caller())
             for fence in hold._fences
         ]
         if _resources([*held, *self._cluster.configuration.fences]) & terms.resources:

@@ -7,6 +7,7 @@ import threading
 from collections.abc import Awaitable, Callable, Mapping
 
 from . import _wire
+from ._blocks import work_for
 from ._calls import Call, Check, seconds_left
 from ._cluster import log
 from ._cursors import Cursor, is_of_other_history
@@ -14,7 +15,6 @@ from ._holds import PASSING, RESTARTING, Hold, Lease, LossEvent, Session, check_
 from ._keys import Keys, _Watch
 from ._routing import PartitionTable
 from ._runtime import Backoff, Interrupter, cancellations
-from ._scopes import work_for
 from ._stop import POLL_SECONDS, Never, Stop, ends_in_order
 from ._wire import JSON, Bytes
 from .errors import Conflict, HistoryGone, HoldfastError, LockLost, NotFound, Outcome, Unavailable
@@ -33,7 +33,8 @@ class Partition(Hold):
         if not assignment.fence:
             raise _wire.too_old("sends no fencing token with a partition")
         super().__init__(cluster, f"partition {number} of {group}", session, assignment.epoch, [assignment.fence])
-        self.number, self._group, self._waiters = number, session, session._waiters
+        self.number = number
+        self._waiters = session._waiters
         #: Set when the work has to return: the partition is to move, or is lost. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self)
         self._table, self._has_begun, self._has_ended = table, False, False
@@ -381,7 +382,14 @@ class Partitions(Keys):
 
         grace: only for asyncio. A task that has not returned so many seconds after `stopped` is cancelled.
         """
-        await self._stay(f"{_PARTITIONS}/join", {}, group, name, work, stop, ttl, metadata, weight, zone, grace)
+        client = self._for_worker(group)
+        await client._stay(f"{_PARTITIONS}/join", {}, group, name, work, stop, ttl, metadata, weight, zone, grace)
+
+    def _for_worker(self, group: str) -> "Partitions":
+        """A worker ends with the blocks that are open around it, also if they are released in order."""
+        client = self._asking_for(f"partitions of group {group}")
+        client._bound = tuple(client._holds())
+        return client
 
     async def _stay(
         self, path: str, fields: JSON, group: str, name: str, work: Work, stop: Stop | None, ttl: float,
@@ -399,7 +407,7 @@ class Partitions(Keys):
             "knows_ranges": True,
             "process": process_label(),
         }
-        stop, backoff, check = stop or Never(), Backoff(self._runtime), self._check()
+        stop, backoff, check = stop or Never(), Backoff(self._runtime), check_of(*self._holds())
         joined: _Member | None = None
         # Those of the last session in which the worker had joined.
         errors: list[BaseException] = []

@@ -319,8 +319,9 @@ class Queues(Locks):
         """
         if attempts < 1 or not 0 <= (retry_delay or 0) <= 1e9:
             raise ValueError("attempts must be at least 1, and retry_delay 0 to 10^9 seconds")
-        worker = _Worker(self, queue, process, stop, attempts, retry_delay, own_ids)
-        check, backoff = self._check(), Backoff(self._runtime)
+        client = self._asking_for(f"items of queue {queue}")
+        worker = _Worker(client, queue, process, stop, attempts, retry_delay, own_ids)
+        check, backoff = client._check(), Backoff(self._runtime)
         while not is_stopped(stop):
             try:
                 async with self._lease(ttl, check) as lease:

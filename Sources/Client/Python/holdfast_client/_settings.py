@@ -99,6 +99,7 @@ class Configuration:
             given: str | os.PathLike[str] | None = getattr(settings, name.lower())
             return variable(name) if given is None else os.fspath(given)
 
+        self.given = settings
         self.timeout = _seconds(variable("TIMEOUT") or "10s") if settings.timeout is None else settings.timeout
         if not self.timeout > 0:
             raise ValueError("the timeout must be above 0")
@@ -130,7 +131,8 @@ class Configuration:
         urls = [url if "://" in url else f"{'https' if wants_tls else 'http'}://{url}" for url in urls]
         has_tls = any(url.lower().startswith("https:") for url in urls)
         tls = Certificates(text("CACERT"), text("CERT"), text("CERT_KEY"), skips) if has_tls else None
-        self.endpoints = [_endpoint(url, tls) for url in dict.fromkeys(urls)]
+        self.urls = tuple(dict.fromkeys(urls))
+        self.endpoints = [_endpoint(url, tls) for url in self.urls]
         if not self.endpoints:
             raise ValueError("there are no endpoints: give the members' addresses, such as 10.0.0.1:2379")
 

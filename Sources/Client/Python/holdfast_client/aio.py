@@ -13,6 +13,8 @@ from collections import Counter
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, cast
 
+from . import _pickles
+from ._blocks import OPENED
 from ._cluster import Cluster, log
 from ._core import Core
 from ._isolation import check_of_endpoints
@@ -41,10 +43,20 @@ class AsyncClient(Core):
         self._cluster.check_endpoints = check_of_endpoints(given)
 
     async def __aenter__(self) -> "AsyncClient":
+        """The tasks in the block can write as if they were in `independent`. The blocks around it still count."""
+        OPENED.set((*OPENED.get(), self._usage))
         return self
 
     async def __aexit__(self, *_: object) -> None:
+        opened = list(OPENED.get())
+        # Another task may have entered the block.
+        with contextlib.suppress(ValueError):
+            opened.remove(self._usage)
+        OPENED.set(tuple(opened))
         await self.close()
+
+    def __reduce__(self) -> tuple[Callable[..., object], tuple[object, ...]]:
+        return _pickles.reduce(AsyncClient, self)
 
 
 class _Cluster(Cluster):

@@ -1,13 +1,13 @@
 """The client for threads."""
 
 import contextlib
-import copy
 import functools
 import inspect
 import threading
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
+from . import _pickles
 from ._cluster import Cluster
 from ._core import Core
 from ._facades import Cache, Follower, Transaction
@@ -174,7 +174,7 @@ def _same(value: _Result) -> _Result:
 
 
 class Client:
-    """Threads can share one client. After a fork the child has none of its parent's connections and locks.
+    """Threads can share one client. If it takes locks, they write in a block, with `under` or in `independent`.
 
     with Client() as holdfast:
         with holdfast.lock("jobs/nightly"):
@@ -338,11 +338,23 @@ class Client:
 
     join.__doc__ = Core.join.__doc__
 
-    def under(self, hold: Hold) -> "Client":
-        client = copy.copy(self)
-        client._core = self._core.under(hold)
+    def under(self, hold: "Hold | Client") -> "Client":
+        client = self.__copy__()
+        client._core = self._core.under(hold._core if isinstance(hold, Client) else hold)
         return client
 
     under.__doc__ = Core.under.__doc__
 
     independent = staticmethod(Core.independent)
+
+    @property
+    def _cluster(self) -> Cluster:
+        return self._core._cluster
+
+    def __copy__(self) -> "Client":
+        client = object.__new__(type(self))
+        vars(client).update(vars(self))
+        return client
+
+    def __reduce__(self) -> tuple[Callable[..., object], tuple[object, ...]]:
+        return _pickles.reduce(Client, self._core)

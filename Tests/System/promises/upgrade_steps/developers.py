@@ -220,7 +220,7 @@ PYTHON = [
          with contextlib.suppress(LockLost), holdfast.lock("job"), ThreadPoolExecutor() as pool:
              revoke_leases()
              job = pool.submit(report)
-         job.result()"""), "LockLost"),
+         job.result()"""), "InvalidRequest"),
     Step("a thread or pool outlives", python("""
          pool = ThreadPoolExecutor(1)
          with contextlib.suppress(LockLost), holdfast.lock("job") as lock:
@@ -230,7 +230,7 @@ PYTHON = [
          with holdfast.lock("job") as lock:
              job = pool.submit(holdfast{+.under(lock)+}.put, "key", "value")
              job.exception()
-         job.result()"""), "LockLost"),
+         job.result()"""), "InvalidRequest"),
     Step("a generator holds a lock", python("""
          def steps():
              with holdfast.lock("job") as lock:
@@ -243,7 +243,7 @@ PYTHON = [
          revoke_leases()
          lock.lost.wait()
          ThreadPoolExecutor().submit(go_on).exception()
-         assert Client().get("key") is None, "written without the lock" """), "written without the lock"),
+         assert not post("/v3/kv/range", key=b"key").get("kvs"), "written without the lock" """), "written without the lock"),
     Step("Python 3.10", "[-PYTHON=$PYTHON_3_10-] " + python("""
          async def work(holdfast, cleans_up):
              async with holdfast.lock("job"):

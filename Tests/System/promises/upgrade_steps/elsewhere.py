@@ -30,6 +30,13 @@ IN_OTHER_TESTS = {
     "`after=listing.revision`": ("System/python/cursors.py", "def test_mutations("),
     "`Condition.unchanged`": ("System/python/cursors.py", "def test_transactions("),
     "the pytest fixtures": ("System/python/deployed.py", "def test_fixtures_and_earlier_clients("),
+    "talks to members of 0.3.0": ("System/python/simulated.py", "def test_old_member("),
+    "one Python client takes locks": ("System/python/tokens.py", "def test_asking_counts("),
+    "a block hands a write": ("System/python/handover.py", "def test_ways("),
+    "a forked child writes after": ("System/python/deployed.py", "def test_fork_in_a_block("),
+    "leaves an async generator": ("System/python/client.py", "def test_abandoned_generator("),
+    "a task outlives its block": ("System/python/tokens.py", "def test_new_block_ignores_a_released_one("),
+    "reads in a block that is lost": ("System/python/waits.py", "def test_reads_after_a_block("),
     "`cluster demo`": ("System/operations/cluster.py", "def test_demo("),
 }
 
