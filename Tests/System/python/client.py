@@ -1337,11 +1337,11 @@ def test_renewed_files_are_loaded(lab: Lab) -> None:
     authority = Authority(lab.folder, "ca")
     own = authority.issue("own")
     files = client._settings.Certificates(str(authority.file), str(own.file), str(own.key), False)
-    first = files.context()
+    first = files.current()
     own.key.write_text("half of a copy")
-    expect("invalid ones are not", files.context() is first)
+    expect("invalid ones are not", files.current() is first)
     authority.issue("own")
-    expect("new connections use them", files.context() is not first)
+    expect("new connections use them", files.current() is not first)
 
 
 def test_watch_from_before_a_lost_lock(lab: Lab) -> None:

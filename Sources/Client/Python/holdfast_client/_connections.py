@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from . import _wire
+from . import _revocations, _wire
 from ._calls import SILENCE_SECONDS, Check, seconds_left, unchecked
 from ._cursors import OwnHistory
 from ._directory import Address, Directory
@@ -273,10 +273,15 @@ class Connections:
             raise Unavailable(f"cannot connect: {self.directory.problem(address)}")
         try:
             seconds = max(min(seconds, self.configuration.timeout), 0.001)
-            tls = endpoint.tls.context() if endpoint.tls else None
+            trust = endpoint.tls.current() if endpoint.tls else None
+            tls = trust.context if trust else None
             connection = await self.runtime.connect(address.ip, endpoint.port, tls, endpoint.host, seconds, look)
         except OSError as error:
             raise Unavailable(f"cannot connect: {str(error) or 'timed out'}") from None
+        # Not in the handshake, because packages such as truststore and eventlet replace the classes that make it.
+        if trust and trust.revoked and _revocations.is_revoked(connection.peer_certificate(), trust.revoked):
+            connection.close()
+            raise Unavailable("cannot connect: certificate verify failed: certificate revoked")
         return Link(connection, Member(address))
 
     async def send(

@@ -1,16 +1,16 @@
-"""Rejects the members whose certificates are revoked in the CA file.
+"""The certificates that the CA file revokes.
 
 OpenSSL's own check needs a list of every CA, and reads only one list of each.
 """
 
 import base64
 import re
-import ssl
-from typing import Any
 
 # `holdfast setup` writes the second form for clients, because etcd's reject a CA file with the first.
 _LIST = re.compile(rb"-----BEGIN X509 CRL-----([^-]*)-----END X509 CRL-----|^[ \t]*holdfast-crl: (.*)", re.MULTILINE)
 _INTEGER, _SEQUENCE = 0x02, 0x30
+#: The issuer and the serial number of each revoked certificate.
+Revoked = set[tuple[bytes, bytes]]
 
 
 def _elements(data: bytes, tag: int) -> list[bytes]:
@@ -33,8 +33,7 @@ def _signed_part(data: bytes) -> bytes:
     return _elements(_elements(data, _SEQUENCE)[0], _SEQUENCE)[0]
 
 
-def _read(path: str) -> set[tuple[bytes, bytes]]:
-    """The issuer and the serial number of each revoked certificate."""
+def read(path: str) -> Revoked:
     with open(path, "rb") as file:
         lists = _LIST.findall(file.read())
     revoked = set()
@@ -48,24 +47,6 @@ def _read(path: str) -> set[tuple[bytes, bytes]]:
     return revoked
 
 
-def honour(context: ssl.SSLContext, path: str) -> None:
-    """Makes the handshakes of the context fail for the certificates that the file revokes."""
-    if not (revoked := _read(path)):
-        return
-
-    def check(certificate: bytes | None) -> None:
-        fields = _signed_part(certificate or b"")
-        if (_elements(fields, _SEQUENCE)[1], _elements(fields, _INTEGER)[0]) in revoked:
-            raise ssl.SSLCertVerificationError(ssl.SSL_ERROR_SSL, "certificate verify failed: certificate revoked")
-
-    class Socket(ssl.SSLSocket):
-        def do_handshake(self, *arguments: Any, **named: Any) -> None:
-            super().do_handshake(*arguments, **named)
-            check(self.getpeercert(binary_form=True))
-
-    class Session(ssl.SSLObject):
-        def do_handshake(self) -> None:
-            super().do_handshake()
-            check(self.getpeercert(binary_form=True))
-
-    context.sslsocket_class, context.sslobject_class = Socket, Session
+def is_revoked(certificate: bytes, revoked: Revoked) -> bool:
+    fields = _signed_part(certificate)
+    return (_elements(fields, _SEQUENCE)[1], _elements(fields, _INTEGER)[0]) in revoked

@@ -32,6 +32,9 @@ class Connection(Protocol):
     def is_quiet(self) -> bool:
         """False if there is something to receive, also the end."""
 
+    def peer_certificate(self) -> bytes:
+        """In DER. Only for a connection with TLS."""
+
     def close(self) -> None: ...
 
 

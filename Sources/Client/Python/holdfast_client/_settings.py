@@ -7,7 +7,9 @@ import time
 import urllib.parse
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
+
+from . import _revocations
 
 if TYPE_CHECKING:
     import ssl
@@ -15,6 +17,11 @@ if TYPE_CHECKING:
 _UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
 _ETCDCTL_NAMES = {"TIMEOUT": "COMMAND_TIMEOUT", "CERT_KEY": "KEY"}
 _RENEWAL_SECONDS = 2
+
+
+class Trust(NamedTuple):
+    context: "ssl.SSLContext"
+    revoked: _revocations.Revoked
 
 
 class Certificates:
@@ -25,7 +32,7 @@ class Certificates:
         self._loaded, until = self._stamps(), time.monotonic() + _RENEWAL_SECONDS
         while True:
             try:
-                self._context = _tls(*self._files, skips_verification)
+                self._trust = _tls(*self._files, skips_verification)
                 return
             except ValueError as error:
                 # A renewal replaces the key and the certificate one after the other.
@@ -48,11 +55,11 @@ class Certificates:
             return [(found.st_ino, found.st_ctime_ns) for found in map(os.stat, filter(os.path.isfile, self._files))]
         return []
 
-    def context(self) -> "ssl.SSLContext":
+    def current(self) -> Trust:
         if (stamps := self._stamps()) != self._loaded:
             with contextlib.suppress(ValueError):
-                self._context, self._loaded = _tls(*self._files, self._skips_verification), stamps
-        return self._context
+                self._trust, self._loaded = _tls(*self._files, self._skips_verification), stamps
+        return self._trust
 
 
 @dataclass(frozen=True, eq=False)
@@ -155,17 +162,14 @@ def _endpoint(url: str, tls: Certificates | None) -> Endpoint:
     raise ValueError(f"endpoint {url!r}: use HOST:PORT, http://HOST:PORT or https://HOST:PORT")
 
 
-def _tls(authorities: str, certificate: str, key: str, skips_verification: bool) -> "ssl.SSLContext":
+def _tls(authorities: str, certificate: str, key: str, skips_verification: bool) -> Trust:
     # It takes long to import, so only a client with TLS does that.
     import ssl
-
-    from . import _revocations
 
     try:
         context = ssl.create_default_context(cafile=authorities or None)
         # A pipe cannot be read again.
-        if os.path.isfile(authorities) and not skips_verification:
-            _revocations.honour(context, authorities)
+        revoked = _revocations.read(authorities) if os.path.isfile(authorities) and not skips_verification else set()
         if certificate:
             context.load_cert_chain(certificate, key or None)
     except OSError as error:
@@ -177,4 +181,4 @@ def _tls(authorities: str, certificate: str, key: str, skips_verification: bool)
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     if skips_verification:
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    return context
+    return Trust(context, revoked)

@@ -92,6 +92,7 @@ class _Connection:
         self._socket, self._process = opened, os.getpid()
         self._look: Callable[[], float] | None = None
         self._receive_bytes = _RECEIVE_BYTES_MIN
+        self._peer_certificate = b""
         #: The errors with which TLS asks for a wait.
         self._wants: dict[type[OSError], int] = {}
         opened.setblocking(False)
@@ -113,6 +114,7 @@ class _Connection:
             self._wants = {ssl.SSLWantReadError: _READ, ssl.SSLWantWriteError: _WRITE}
             self._socket = secure = tls.wrap_socket(self._socket, server_hostname=host, do_handshake_on_connect=False)
             await self._retry(secure.do_handshake, _READ, time.monotonic() + seconds)
+            self._peer_certificate = secure.getpeercert(binary_form=True) or b""
         self._look = None
 
     async def send(self, data: bytes, seconds: float) -> None:
@@ -153,6 +155,9 @@ class _Connection:
 
     def is_quiet(self) -> bool:
         return not is_ready(self._socket)
+
+    def peer_certificate(self) -> bytes:
+        return self._peer_certificate
 
     def close(self) -> None:
         self._socket.close()

@@ -138,10 +138,13 @@ class _Connection(asyncio.Protocol):
         self._received, self._bytes, self._arrival = list[bytes](), 0, _Signal()
         self._has_ended = False
         self._error: Exception | None = None
+        self._peer_certificate = b""
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)
         keep_alive(cast(socket.socket, transport.get_extra_info("socket")))
+        if secure := transport.get_extra_info("ssl_object"):
+            self._peer_certificate = secure.getpeercert(binary_form=True) or b""
 
     def data_received(self, data: bytes) -> None:
         self._received.append(data)
@@ -174,6 +177,9 @@ class _Connection(asyncio.Protocol):
         # A loop that was blocked has not seen the end yet.
         has_ended = self._has_ended or self._transport.is_closing()
         return not (has_ended or self._received or is_ready(self._transport.get_extra_info("socket")))
+
+    def peer_certificate(self) -> bytes:
+        return self._peer_certificate
 
     def close(self) -> None:
         self._transport.abort()
