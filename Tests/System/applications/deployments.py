@@ -169,6 +169,10 @@ def test_lock_delay(lab: Lab) -> None:
         expect(f"after a crash `{words}` waits for the delay", time.monotonic() - began > 6)
 
 
+# What psql prints when the token is accepted.
+FENCED = "INSERT 0 1"
+
+
 class Database:
     """A connection, through `psql`."""
 
@@ -211,20 +215,22 @@ def test_fenced_database(lab: Lab) -> None:
 
         first, second = next(tokens), next(tokens)
         start(new, second)
-        expect("the new holder adds", (new.result(), add(new)), ("UPDATE 1", "COMMIT"))
+        expect("the new holder adds", (new.result(), add(new)), (FENCED, "COMMIT"))
         start(old, first)
-        expect("a holder that begins late is rejected", (old.result(), old.run("ROLLBACK;")), ("UPDATE 0", "ROLLBACK"))
+        old.result()
+        late = old.run("UPDATE counter SET value = 0; COMMIT;")
+        expect("a holder that begins late cannot commit, even if it ignores the result", late, "ROLLBACK")
 
         start(old, next(tokens))
         old.result()
         start(new, next(tokens))
         wait_until("the new holder waits", lambda: other.run("SELECT count(*) FROM pg_locks WHERE NOT granted;") == "1")
-        expect("both add, one after the other", (add(old), new.result(), add(new)), ("COMMIT", "UPDATE 1", "COMMIT"))
+        expect("both add, one after the other", (add(old), new.result(), add(new)), ("COMMIT", FENCED, "COMMIT"))
 
         start(old, next(tokens))
         old.result()
         value = int(old.run(read))
         start(new, next(tokens))
-        expect("a paused holder does not block the next", (new.result(), add(new)), ("UPDATE 1", "COMMIT"))
+        expect("a paused holder does not block the next", (new.result(), add(new)), (FENCED, "COMMIT"))
         expect("and cannot commit", old.run(f"UPDATE counter SET value = {value + 1}; COMMIT;") != "COMMIT")
         expect("no update is lost", other.run(read), "10")

@@ -38,6 +38,7 @@ CONDA = {
     "helm": ["kubernetes-helm=4.2.0"],
     "kubernetes": ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3"],
     "minio": ["minio-server=2025.01.20.14.49.07"],
+    "mysql": ["mysql-server=9.6.0"],
     "neighbours": ["coredns=1.8.4", "traefik=3.7.1", "vault=2.0.1", "seaweedfs=4.18"],
     "python-oldest": ["python=3.10.22"],
     "python-newest": ["python=3.15.0=*_cp315"],

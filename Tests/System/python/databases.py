@@ -2,17 +2,23 @@
 
 import asyncio
 import contextlib
+import re
+import sqlite3
 
 import aiosqlite
 import asyncpg
 import psycopg
-from client import raises
+import pymysql
+from client import TTL, connect, raises
 from holdfast_client import LockLost, fence_transaction, fence_transaction_async
 
 from harness import expect
+from harness.examples import example, task_page
+from harness.mysql import mysql
 from harness.postgres import postgres
 
-TABLE = "CREATE TABLE fences (name text PRIMARY KEY, token bigint NOT NULL); INSERT INTO fences VALUES ('report', 0)"
+# The statements of the manual must work in each database that it names.
+TABLE = re.findall(r'(?s)"""(.*)"""', example(task_page("python-database.md"), "python", "CREATE TABLE"))[0]
 TIMEOUT = "SHOW idle_in_transaction_session_timeout"
 
 
@@ -30,7 +36,63 @@ async def check_tokens(driver, connection, transaction, token):
         fence_transaction(connection, "report", token)
 
 
+def execute(connection, statement):
+    with contextlib.closing(connection.cursor()) as cursor:
+        cursor.execute(statement)
+        return [row[0] for row in cursor.fetchall()] if cursor.description else []
+
+
+def check_earlier_reads(name, open_connection):
+    """At the default isolation level. In MySQL a read before the fence fixes what all later reads see."""
+
+    def report(connection, token):
+        fence_transaction(connection, "report", token)
+        execute(connection, f"UPDATE reports SET token = {token}")
+        connection.commit()
+
+    with contextlib.closing(open_connection()) as first, contextlib.closing(open_connection()) as second:
+        statements = f"{TABLE} CREATE TABLE reports (token bigint); INSERT INTO reports VALUES (0)"
+        for statement in ["DROP TABLE IF EXISTS fences", "DROP TABLE IF EXISTS reports", *statements.split(";")]:
+            execute(first, statement)
+        first.commit()
+        report(first, 41)
+        report(first, 41)
+        execute(first, "SELECT token FROM reports")
+        report(second, 42)
+        with raises(f"{name} rejects a stale token after a read", LockLost):
+            report(first, 41)
+        expect("the newer report stays", execute(first, "SELECT token FROM reports"), [42])
+        report(second, 43)
+        report(first, 43)
+        expect("the holder's other connection passes", execute(first, "SELECT token FROM reports"), [43])
+
+
+def test_shared_locks(lab):
+    holdfast, database = connect(lab.member().start()), sqlite3.connect(":memory:")
+    database.executescript(TABLE)
+    for terms in [{"shared": True}, {"permits": 2}]:
+        with holdfast.lock("report", ttl=TTL, **terms) as lock, raises(f"a lock with {terms} is rejected", ValueError):
+            fence_transaction(database, "report", lock)
+    expect("the stored token stays", execute(database, "SELECT token FROM fences"), [0])
+    for take in [holdfast.lock, holdfast.leadership]:
+        with take("report", ttl=TTL) as hold:
+            fence_transaction(database, "report", hold)
+            expect("an exclusive one is stored", execute(database, "SELECT token FROM fences"), [hold.token])
+
+
+def test_mysql(lab):
+    with mysql(lab) as socket:
+        with pymysql.connect(unix_socket=socket, user="root") as connection:
+            execute(connection, "CREATE DATABASE app")
+        # Django and SQLAlchemy set this flag, with which a row that keeps its value counts as changed.
+        for name, flags in [("MySQL", 0), ("MySQL with FOUND_ROWS", pymysql.constants.CLIENT.FOUND_ROWS)]:
+            terms = {"unix_socket": socket, "user": "root", "database": "app", "client_flag": flags}
+            check_earlier_reads(name, lambda terms=terms: pymysql.connect(**terms))
+
+
 def test_sqlite(_):
+    check_earlier_reads("SQLite", lambda: sqlite3.connect("app.db"))
+
     async def main():
         @contextlib.asynccontextmanager
         async def transaction():
@@ -67,3 +129,4 @@ def test_postgres(lab):
         asyncio.run(main(url := f"postgresql://postgres@127.0.0.1:{port}/postgres"))
         with psycopg.connect(url) as connection, raises("the function for threads has the same tokens", LockLost):
             fence_transaction(connection, "report", 19)
+        check_earlier_reads("PostgreSQL", lambda: psycopg.connect(url))

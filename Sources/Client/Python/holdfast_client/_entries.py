@@ -43,6 +43,10 @@ class Terms:
         return f"{'leadership of' if self.is_election else 'lock'} {' and '.join(self.names)}"
 
     @property
+    def is_shared(self) -> bool:
+        return self.fields.get("mode") in ("SHARED", "PERMIT")
+
+    @property
     def resources(self) -> set[str]:
         """The names as fencing tokens have them."""
         return {f"{'lock' if self.is_election else 'held'}/{_wire.escape(name)}" for name in self.names}

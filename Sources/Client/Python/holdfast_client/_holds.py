@@ -103,6 +103,8 @@ class Hold:
         self._cluster_id: str = parent._cluster_id if parent else ""
         self._deadline = math.inf
         self._reason = ""
+        #: Whether others can hold it at the same time.
+        self._is_shared = False
         self._block: Block | None = None
         self._entered_by: Caller | None = None
         self._listeners: list[Callable[[], None]] = []

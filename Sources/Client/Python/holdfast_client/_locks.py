@@ -37,6 +37,7 @@ class HeldLock(Hold):
 
     def __init__(self, entry: Entry, session: Session) -> None:
         super().__init__(session._cluster, entry.terms.title, session, entry.token, entry.fences)
+        self._is_shared = entry.terms.is_shared
         self._writes: list[Put | Delete] = []
         #: Set when the work has to return: at a loss, or by the argument `stop`. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self, entry.terms.stop)
@@ -177,7 +178,7 @@ class Locks(Keys):
         if not 0 <= terms.delay < math.inf:
             raise ValueError("lock_delay must be at least 0 seconds")
         client = self._asking_for(terms.title)
-        client._reject_held(terms, is_endless=wait is None and terms.fields.get("mode", "EXCLUSIVE") == "EXCLUSIVE")
+        client._reject_held(terms, is_endless=wait is None and not terms.is_shared)
         async with contextlib.AsyncExitStack() as afterwards:
             entry, session = await client._acquire(terms, self._until(wait), client._check())
             afterwards.push_async_callback(entry.leave)

@@ -4,7 +4,7 @@ import contextlib
 import inspect
 import re
 from collections.abc import Awaitable, Callable
-from typing import Any
+from typing import Any, NamedTuple
 
 from ._holds import Hold
 from ._threads import run_blocking
@@ -15,10 +15,17 @@ _NAME = re.compile(r"[\w ./:@-]+", re.ASCII)
 _Done = Callable[[Any], Awaitable[Any]]
 
 
+class _Result(NamedTuple):
+    #: The values that the query has read.
+    tokens: list[int]
+    #: The rows that the driver counts for the last change; -1 if that is not known.
+    changed: int
+
+
 def fence_transaction(connection: Any, name: str, hold: Hold | int, *, table: str = "fences") -> None:
     """Call it first in each DB-API transaction. It raises the stored token, or rolls back and raises LockLost.
 
-        CREATE TABLE fences (name text PRIMARY KEY, token bigint NOT NULL);
+        CREATE TABLE fences (name varchar(200) PRIMARY KEY, token bigint NOT NULL);
         INSERT INTO fences VALUES ('report', 0);
 
         with holdfast.lock("report") as lock:
@@ -29,7 +36,7 @@ def fence_transaction(connection: Any, name: str, hold: Hold | int, *, table: st
     The lock on the row makes the next holder wait for the end of this transaction. In PostgreSQL a transaction that is
     then idle for ten seconds is ended, so that a paused holder does not block the next one.
 
-    Shared locks and semaphores cannot be fenced in this way, because their holders have different tokens.
+    A shared lock or a semaphore raises ValueError, because its holders have different tokens at the same time.
     """
     run_blocking(_fence(connection, name, hold, table, _plain))
 
@@ -63,14 +70,19 @@ async def _fence(connection: Any, name: str, hold: Hold | int, table: str, done:
         raise ValueError("use letters, digits and _ ./:@- in the name, and a plain name for the table")
     if token <= 0:
         raise ValueError("a session has no fencing token: pass a lock, a leadership or a partition")
+    if isinstance(hold, Hold) and hold._is_shared:
+        raise ValueError(f"the {hold.name} has several holders, whose tokens differ: take it as an exclusive lock")
     changes = [f"UPDATE {table} SET token = {token} WHERE name = '{name}' AND token <= {token}"]
-    # MySQL does not count a row that keeps its value, so this reads the result.
-    rows = await _execute(connection, changes, f"SELECT token FROM {table} WHERE name = '{name}'", done)
+    query = f"SELECT token FROM {table} WHERE name = '{name}'"
+    stored, changed = await _execute(connection, changes, query, done)
     if _is_outside_transaction(_driver_of(connection)):
         raise ValueError(
             "the connection commits each statement, so the fence protects nothing: begin a transaction first"
         )
-    stored = [row["token"] if isinstance(row, dict) else row[0] for row in rows]
+    # In MySQL the query can read an old snapshot of a row that the UPDATE has left as it was. Only there can the two
+    # results disagree like this, so no database without FOR UPDATE gets the second query.
+    if len(stored) == 1 and (stored[0] < token or (stored[0] == token and changed == 0)):
+        stored, _ = await _execute(connection, [], f"{query} FOR UPDATE", done)
     if stored == [token]:
         return
     # Django and psycopg forbid it inside a block, which rolls back at the exception. asyncpg has only such blocks.
@@ -90,8 +102,7 @@ def _is_of(connection: Any, *packages: str) -> bool:
     return any(kind.__module__.startswith(packages) for kind in type(connection).__mro__)
 
 
-async def _execute(connection: Any, changes: list[str], query: str, done: _Done) -> Any:
-    """Returns the rows of the query."""
+async def _execute(connection: Any, changes: list[str], query: str, done: _Done) -> _Result:
     # The cursors of asyncpg are not those of DB-API.
     cursor = None if _is_of(connection, "asyncpg") else await done(connection.cursor())
     # Django has the driver's connection only after its first cursor.
@@ -99,13 +110,19 @@ async def _execute(connection: Any, changes: list[str], query: str, done: _Done)
         changes = ["SET LOCAL idle_in_transaction_session_timeout = '10s'", *changes]
     if cursor is None:
         await done(connection.execute("; ".join(changes)))
-        return await done(connection.fetch(query))
+        return _Result(_tokens(await done(connection.fetch(query))), -1)
     try:
-        for statement in [*changes, query]:
+        for statement in changes:
             await done(cursor.execute(statement))
-        return await done(cursor.fetchall())
+        changed = getattr(cursor, "rowcount", -1)
+        await done(cursor.execute(query))
+        return _Result(_tokens(await done(cursor.fetchall())), changed)
     finally:
         await done(cursor.close())
+
+
+def _tokens(rows: Any) -> list[int]:
+    return [row["token"] if isinstance(row, dict) else row[0] for row in rows]
 
 
 def _is_outside_transaction(driver: Any) -> bool:

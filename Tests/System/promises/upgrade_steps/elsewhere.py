@@ -37,6 +37,7 @@ IN_OTHER_TESTS = {
     "leaves an async generator": ("System/python/client.py", "def test_abandoned_generator("),
     "a task outlives its block": ("System/python/tokens.py", "def test_new_block_ignores_a_released_one("),
     "reads in a block that is lost": ("System/python/waits.py", "def test_reads_after_a_block("),
+    "`fence_transaction` is given": ("System/python/databases.py", "def test_shared_locks("),
     "`cluster demo`": ("System/operations/cluster.py", "def test_demo("),
 }
 
