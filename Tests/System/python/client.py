@@ -210,6 +210,7 @@ def test_enclosing_holds(lab: Lab) -> None:
             holdfast.put("k", "late")
     with stopped_clock() as advance, holdfast.lock("other", ttl=TTL), ThreadPoolExecutor() as pool:
 
+        @holdfast.independent()
         def wait_inside() -> None:
             with holdfast.lock("job", max_hold=1, ttl=TTL), holdfast.lock("other", ttl=TTL):
                 pass
@@ -245,6 +246,7 @@ def test_enclosing_holds(lab: Lab) -> None:
 def test_max_hold_in_a_session(lab: Lab) -> None:
     holdfast = connect(lab.member(LONG_LEASES).start())
 
+    @holdfast.independent()
     def follow(take: Callable[..., contextlib.AbstractContextManager[object]], session: client.Session) -> None:
         with take("job", session=session):
             steps.wait()
@@ -850,6 +852,7 @@ def test_reset_of_a_consumer(lab: Lab) -> None:
         ThreadPoolExecutor() as pool,
     ):
 
+        @holdfast.independent()
         def take_over() -> None:
             with holdfast.consume("orders", "mailer", ttl=TTL):
                 pass

@@ -36,6 +36,7 @@ IN_OTHER_TESTS = {
     "a forked child writes after": ("System/python/deployed.py", "def test_fork_in_a_block("),
     "leaves an async generator": ("System/python/client.py", "def test_abandoned_generator("),
     "a task outlives its block": ("System/python/tokens.py", "def test_new_block_ignores_a_released_one("),
+    "free-threaded Python": ("System/python/handover.py", "def test_ways("),
     "reads in a block that is lost": ("System/python/waits.py", "def test_reads_after_a_block("),
     "`fence_transaction` is given": ("System/python/databases.py", "def test_shared_locks("),
     "`cluster demo`": ("System/operations/cluster.py", "def test_demo("),
