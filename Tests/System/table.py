@@ -129,7 +129,7 @@ PARTS = [
     Part("python-restores", tests("python/restores.py"), GATE, after=BUILD, needs=["etcd-3.5"],
          short=["readers", "token_of_a_partition"]),
     Part("python-tokens", tests("python/tokens.py"), GATE, after=BUILD, needs=["etcd-3.5"]),
-    Part("python-handover", tests("python/handover.py"), GATE, after=BUILD, needs=["python"]),
+    Part("python-handover", tests("python/handover.py"), GATE, after=BUILD, needs=["python"], short=["ways"]),
     Part("python-revocations", tests("python/revocations.py"), after=BUILD, needs=["python"]),
     Part("python-web", tests("python/web.py"), GATE, after=BUILD, needs=["python"], short=["steps_of_a_request"]),
     Part("python-queues", tests("python/queues.py"), GATE, after=BUILD, needs=["etcd-3.5"]),

@@ -243,7 +243,8 @@ PYTHON = [
          revoke_leases()
          lock.lost.wait()
          ThreadPoolExecutor().submit(go_on).exception()
-         assert not post("/v3/kv/range", key=b"key").get("kvs"), "written without the lock" """), "written without the lock"),
+         stored = post("/v3/kv/range", key=b"key").get("kvs")
+         assert not stored, "written without the lock" """), "written without the lock"),
     Step("Python 3.10", "[-PYTHON=$PYTHON_3_10-] " + python("""
          async def work(holdfast, cleans_up):
              async with holdfast.lock("job"):
