@@ -6,7 +6,8 @@ import math
 import threading
 from collections.abc import AsyncIterator, Sequence
 
-from . import _fallback, _wire
+from . import _wire
+from ._blocks import current_caller
 from ._calls import Check
 from ._cluster import log
 from ._cursors import Cursor
@@ -14,7 +15,6 @@ from ._entries import LOCKS, Entry, Terms
 from ._holds import Hold, LossEvent, Session, check_of, process_label
 from ._keys import Delete, Keys, KeyValue, Put
 from ._runtime import Backoff, Task
-from ._scopes import SCOPE, current_caller
 from ._stop import POLL_SECONDS, Stop
 from ._wire import Bytes
 from .errors import (
@@ -37,6 +37,7 @@ class HeldLock(Hold):
 
     def __init__(self, entry: Entry, session: Session) -> None:
         super().__init__(session._cluster, entry.terms.title, session, entry.token, entry.fences)
+        self._is_shared = entry.terms.is_shared
         self._writes: list[Put | Delete] = []
         #: Set when the work has to return: at a loss, or by the argument `stop`. Its writes count until the loss.
         self.stopped: threading.Event = LossEvent(self, entry.terms.stop)
@@ -163,12 +164,7 @@ class Locks(Keys):
     async def leader(self, name: str) -> KeyValue | None:
         """The winner of an election, with the value that it has announced. `created` is its token."""
         while True:
-            try:
-                queue = await self._read(f"{LOCKS}/describe", {"election": _wire.encode(name), "limit": 1})
-            except HoldfastError as error:
-                if not (isinstance(error, InvalidRequest) or _wire.is_unsupported(error)):
-                    raise
-                return await _fallback.leader(self, name)
+            queue = await self._read(f"{LOCKS}/describe", {"election": _wire.encode(name), "limit": 1})
             first = queue.get("places", [{}])[0]
             if not first.get("held"):
                 return None
@@ -181,14 +177,10 @@ class Locks(Keys):
     async def _holding(self, terms: Terms, wait: float | None, max_hold: float | None) -> AsyncIterator[HeldLock]:
         if not 0 <= terms.delay < math.inf:
             raise ValueError("lock_delay must be at least 0 seconds")
-        self._reject_held(terms, is_endless=wait is None and terms.fields.get("mode", "EXCLUSIVE") == "EXCLUSIVE")
-        # A task that has outlived the block of this lock does not depend on that hold while it has the lock again.
-        ended = [block for block in SCOPE.get() if block.has_ended]
-        earlier = [block for block in ended if block.hold and _resources(block.hold._fences) & terms.resources]
-        SCOPE.set(tuple(block for block in SCOPE.get() if block not in earlier))
+        client = self._asking_for(terms.title)
+        client._reject_held(terms, is_endless=wait is None and not terms.is_shared)
         async with contextlib.AsyncExitStack() as afterwards:
-            afterwards.callback(lambda: SCOPE.set((*earlier, *SCOPE.get())))
-            entry, session = await self._acquire(terms, self._until(wait), self._check())
+            entry, session = await client._acquire(terms, self._until(wait), client._check())
             afterwards.push_async_callback(entry.leave)
             hold = entry.hold = HeldLock(entry, session)
             hold._deadline, tasks, name = self._until(max_hold), list[Task](), f"holdfast {hold.name}"
@@ -201,7 +193,7 @@ class Locks(Keys):
                 async with self._inside(hold):
                     yield hold
                     # The release has to wait for work that relies on the lock, and the writes do not.
-                    if hold._writes and not hold._is_inherited and (hold._has_work() or not entry.has_take):
+                    if hold._writes and not hold._is_inherited and hold._has_work():
                         await self.under(hold).transaction([], hold._writes)
                         hold._writes = []
             finally:
@@ -215,10 +207,9 @@ class Locks(Keys):
         held = [
             fence
             for hold in self._holds()
-            if hold.valid and self._cluster.shares_endpoint_with(hold._cluster)
+            if (hold.valid or hold._is_only_a_token) and self._cluster.shares_endpoint_with(hold._cluster)
             # With a second client, a wait with a limit or in another task can end.
-            if hold._cluster is self._cluster
-            or (is_endless and hold._block and hold._block.entered_by == current_caller())
+            if hold._cluster is self._cluster or (is_endless and hold._entered_by == current_caller())
             for fence in hold._fences
         ]
         if _resources([*held, *self._cluster.configuration.fences]) & terms.resources:
@@ -226,12 +217,9 @@ class Locks(Keys):
 
     async def _acquire(self, terms: Terms, until: float, around: Check) -> tuple[Entry, Session]:
         """After its entry or its lease has gone, it begins again at the end of the queue."""
-        backoff, state = Backoff(self._runtime), self._cluster.state
-        can_fall_back = len(terms.names) == 1 and not terms.delay
+        backoff = Backoff(self._runtime)
         while True:
-            is_old = can_fall_back and self._runtime.now() < state.lacks_take_until
-            kind = Entry if not is_old else _fallback.OldCandidate if terms.is_election else _fallback.OldLock
-            entry = kind(self, terms, around)
+            entry = Entry(self, terms, around)
             try:
                 try:
                     return entry, await entry.acquire(until)
@@ -252,10 +240,6 @@ class Locks(Keys):
                 # Its entry goes, whatever has become of the request.
                 error.outcome, error.is_of_request = Outcome.NOT_APPLIED, False
                 raise
-            except HoldfastError as error:
-                if is_old or not can_fall_back or not _wire.is_unsupported(error):
-                    raise
-                state.lacks_take_until = self._until(_fallback.RETRY_SECONDS)
 
     async def _watch_entry(self, hold: Hold, key: bytes) -> None:
         """An operator may delete the entry. The watch leaves a connection for the release, on which others wait."""

@@ -13,6 +13,8 @@ from collections import Counter
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, cast
 
+from . import _pickles
+from ._blocks import OPENED
 from ._cluster import Cluster, log
 from ._core import Core
 from ._isolation import check_of_endpoints
@@ -41,10 +43,20 @@ class AsyncClient(Core):
         self._cluster.check_endpoints = check_of_endpoints(given)
 
     async def __aenter__(self) -> "AsyncClient":
+        """The tasks in the block can write as if they were in `independent`. The blocks around it still count."""
+        OPENED.set((*OPENED.get(), self._usage))
         return self
 
     async def __aexit__(self, *_: object) -> None:
+        opened = list(OPENED.get())
+        # Another task may have entered the block.
+        with contextlib.suppress(ValueError):
+            opened.remove(self._usage)
+        OPENED.set(tuple(opened))
         await self.close()
+
+    def __reduce__(self) -> tuple[Callable[..., object], tuple[object, ...]]:
+        return _pickles.reduce(AsyncClient, self)
 
 
 class _Cluster(Cluster):
@@ -126,10 +138,13 @@ class _Connection(asyncio.Protocol):
         self._received, self._bytes, self._arrival = list[bytes](), 0, _Signal()
         self._has_ended = False
         self._error: Exception | None = None
+        self._peer_certificate = b""
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)
         keep_alive(cast(socket.socket, transport.get_extra_info("socket")))
+        if secure := transport.get_extra_info("ssl_object"):
+            self._peer_certificate = secure.getpeercert(binary_form=True) or b""
 
     def data_received(self, data: bytes) -> None:
         self._received.append(data)
@@ -162,6 +177,9 @@ class _Connection(asyncio.Protocol):
         # A loop that was blocked has not seen the end yet.
         has_ended = self._has_ended or self._transport.is_closing()
         return not (has_ended or self._received or is_ready(self._transport.get_extra_info("socket")))
+
+    def peer_certificate(self) -> bytes:
+        return self._peer_certificate
 
     def close(self) -> None:
         self._transport.abort()
