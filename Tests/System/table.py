@@ -33,9 +33,12 @@ PARTS = [
     Part("lint", script("lint.py"), GATE_ONLY, COMPUTES, needs=["python", *GO]),
     # The README's command.
     Part("swift-test", [*SHARED, "swift", "test"], GATE_ONLY, ALONE, after=BUILD, needs=["unicode-data", "bzcat"]),
-    Part("released-build", [*script("operations/build_released.py"), "681333c0"], ON_DEMAND, COMPUTES, minutes=60),
+    Part("released-build", [*script("operations/build_released.py"), "681333c0", "4fde6936"], ON_DEMAND,
+         COMPUTES, minutes=60),
     Part("older-builds", [*script("operations/build_released.py"), "0b02eb4", "abf8708", "dcc07189"], ON_DEMAND,
          COMPUTES, minutes=60),
+    Part("fixtures", script("operations/make_fixtures.py"), ON_DEMAND, after=["released-build", "older-builds"],
+         needs=["etcdctl"]),
 
     Part("debug-build", [*script("harness/build"), "debug"], ON_DEMAND, COMPUTES, minutes=60),
     Part("mutated-build", [*script("harness/build"), "mutated"], ON_DEMAND, COMPUTES, minutes=120),
@@ -161,7 +164,7 @@ PARTS = [
 
     Part("web", tests("operations/web.py"), after=BUILD, needs=["chromium", "openssl"]),
     Part("monitoring", tests("operations/monitoring.py"), after=BUILD, needs=["prometheus", "strace"]),
-    Part("upgrade", [*tests("operations/upgrade.py"), "across_the_upgrade", "from_681333c0", "finish_at_an_older"],
+    Part("upgrade", [*tests("operations/upgrade.py"), "4fde6936", "before_the_members", "two_releases_behind"],
          after=[*BUILD, "released-build"]),
     Part("upgrade-older", tests("operations/upgrade.py"), BEFORE_RELEASE,
          after=[*BUILD, "released-build", "older-builds"], needs=["etcd-3.5"]),

@@ -168,23 +168,13 @@ final class MirrorCopy {
 
     /// A second site without authentication gets that of the first with these rules. They must not lock this command out.
     private func requireFit(of rules: AccessRules) async throws {
-        let level = try await target.migrationStatus().featureLevel
-        let problem: String
-        if level < UInt64(Feature.accessRecord.level) {
-            let isOpen = rules.auth.isEnabled ? try await !target.users.status().mustLogIn : false
-            guard rules.needsAccessRecord || isOpen else { return }
-            problem =
-                "the second site cannot protect the copy as the first site is protected. Upgrade it, and run `holdfast upgrade finish` there"
-        } else {
-            let user = options.userOfSecondSite.flatMap { rules.auth[UserName($0)] }
-            guard rules.auth.isEnabled, user?.roles.contains(.root) != true,
-                try await !target.users.status().mustLogIn
-            else { return }
-            problem =
-                "the users of the first site would protect the copy, and this command has no login among them with the role root. Add --dest-user"
-        }
+        let user = options.userOfSecondSite.flatMap { rules.auth[UserName($0)] }
+        guard rules.auth.isEnabled, user?.roles.contains(.root) != true, try await !target.users.status().mustLogIn
+        else { return }
         if complete == .zero, rulesVersion == nil { try await send(.abort) }
-        throw MirrorError(problem)
+        throw MirrorError(
+            "the users of the first site would protect the copy, and this command has no login among them with the role root. Add --dest-user"
+        )
     }
 
     private func send(_ rules: AccessRules) async throws {
@@ -233,9 +223,6 @@ final class MirrorCopy {
 
     private func beginScan() async throws {
         invariant(scan == nil, "an attempt begins one scan")
-        guard complete == .zero || claimed.featureLevel >= Feature.newCopyBesideOld.level else {
-            throw MirrorError.newCopyNeedsUpgrade
-        }
         let revision = try await source.position()
         try await checkSource()
         try await send(.restart(compacted: revision))
@@ -369,11 +356,7 @@ final class MirrorCopy {
     private func leases(of versions: [StoredVersion], at revision: MVCC.Revision) async throws -> [KeyLease] {
         // The second site must know the TTL of a hold before it has its key.
         if try await source.noteHolds(in: versions) { try await report(sourceRevision: reported.sourceRevision) }
-        let leases = try await source.keyLeases(of: versions, at: revision)
-        guard !leases.isEmpty, claimed.featureLevel < Feature.keyCommands.level else { return leases }
-        claimed.featureLevel = try await target.migrationStatus().featureLevel
-        guard claimed.featureLevel >= Feature.keyCommands.level else { throw MirrorError.keysWithTTLNeedUpgrade }
-        return leases
+        return try await source.keyLeases(of: versions, at: revision)
     }
 
     private func report(sourceRevision: MVCC.Revision? = nil, history: UInt64 = 0) async throws {

@@ -8,14 +8,6 @@ package struct MirrorError: Error, CustomStringConvertible {
         "the mirror has the first site's users and cannot keep them up to date, because \(lacksRoot). A takeover would enable outdated permissions"
     )
 
-    static let newCopyNeedsUpgrade = MirrorError(
-        "everything must be copied again, and the second site cannot keep its old copy meanwhile. Upgrade it and run `holdfast upgrade finish`, or delete the copy with `holdfast mirror drop`"
-    )
-
-    static let keysWithTTLNeedUpgrade = MirrorError(
-        "the first site has keys with a TTL, which the second site would delete at a takeover. Upgrade it, and run `holdfast upgrade finish` there"
-    )
-
     static let lacksRoot = "the user of the first site lacks the role root"
 
     static let partOfOtherCluster = MirrorError(

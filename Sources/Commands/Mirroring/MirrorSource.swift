@@ -87,15 +87,9 @@ final class MirrorSource {
         guard time != nil, !leased.isEmpty else { return [] }
         var request = MigrationLeasesRequest()
         (request.ids, request.revision) = (Set(leased.map(\.lease.rawValue)).sorted(), revision.number)
-        do throws(HoldfastError) {
-            return try await client.ask(.migrationLeases, request).leases.map {
-                KeyLease(
-                    MVCC.LeaseID($0.id), TimeToLive(milliseconds: $0.ttlMilliseconds), deadline: $0.deadlineNanoseconds)
-            }
-        } catch {
-            // A cluster with a member of release 0.3.0 has no such keys.
-            guard error.code == .unsupported else { throw error }
-            return []
+        return try await client.ask(.migrationLeases, request).leases.map {
+            KeyLease(
+                MVCC.LeaseID($0.id), TimeToLive(milliseconds: $0.ttlMilliseconds), deadline: $0.deadlineNanoseconds)
         }
     }
 

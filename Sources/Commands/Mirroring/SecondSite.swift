@@ -28,7 +28,7 @@ package struct SecondSite: Sendable {
                 }
             } catch let error as HoldfastError {
                 if error.code == .unsupported {
-                    throw MirrorError("--to is etcd, or needs an upgrade to Holdfast 0.3.0")
+                    throw MirrorError("--to is etcd, or needs an upgrade to this release")
                 }
                 guard error.isPassing || error.code == .compacted else { throw error }
                 if error.code == .compacted { lostAt = copy.complete }

@@ -187,13 +187,6 @@ extension CallCheck {
                 window.lacks($0.recordKey)
             } ?? true
         case .topicsSubscribe: return (try stream ?? makeStreamCheck())?.mayEnd(with: code, in: window) ?? true
-        // The consumer read its last message before a restore, and the restored cluster lacks that message.
-        case .topicsCommit:
-            let request: CommitRequest = try decode(call.message)
-            guard code == "OFFSET_GONE", history.keys.first > 1, let seen = request.seen?.revision,
-                seen < history.keys.first || seen > history.keys.last, let topic = Topic(Array(request.topic.utf8))
-            else { return false }
-            return window.lacksMessage(topic.key(of: request.offset - 1))
         case .uniqueFind:
             return window.lacks(
                 ClaimName.namespaceKey(Array(try (decode(call.message) as FindClaimsRequest).namespace.utf8)))

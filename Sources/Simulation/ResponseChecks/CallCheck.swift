@@ -151,9 +151,7 @@ final class CallCheck: CallObservation {
     /// carries none, so its tokens must be valid at that moment.
     private func checkFencesOfPlainWrite(_ history: CommittedHistory) throws {
         let moments = history.moments[window.moments]
-        guard !call.fences.isEmpty, moments.first?.featureLevel ?? 0 >= Feature.fencedAdministration.level else {
-            return
-        }
+        guard !call.fences.isEmpty, moments.first?.featureLevel ?? 0 >= CommandSet.floor else { return }
         let sent = Set(call.fences.compactMap { $0.split(separator: "=").last.flatMap { Int64($0) } })
         let isChecked = moments.contains { moment in
             guard call.method == .memberUpdate else {

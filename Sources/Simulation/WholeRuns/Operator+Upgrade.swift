@@ -8,6 +8,8 @@ internal import WholeSimulation
 internal import Workloads
 
 /// A rolling upgrade during the faults. A member that gets an entry which its release does not know stops, and that fails the run.
+///
+/// This release has the same feature level as the one before it. So the run upgrades to `CommandSet.next`.
 extension Operator {
     /// The previous release may have left the cluster below the minimum feature level. One member of this release must
     /// raise the level, whichever member is the leader.
@@ -18,7 +20,7 @@ extension Operator {
         // This write must wait for the level. E3 fails if it is applied too early.
         async let write = world.withClient { try await $0.grantLease(timeToLive: .seconds(10)) }
         try await sleep(for: .milliseconds(500))
-        world.restart(world.memberNames[0]) { $0.olderLevel = nil }
+        world.restart(world.memberNames[0]) { $0.commandSet = .next }
         try await waitForLevel(CommandSet.floor, "a member has this release")
         _ = try? await write
     }
@@ -36,23 +38,23 @@ extension Operator {
     func upgrade(within time: Duration) async throws {
         let (names, level) = (world.memberNames, world.options.levelBeforeUpgrade)
         // `riseToFloor` has already upgraded the first member.
-        if names.count > 1 || level >= CommandSet.floor { try await checkCommands(finishes: false, advice: nil) }
+        if names.count > 1, level < CommandSet.floor { try await checkCommands(finishes: false, advice: nil) }
         // The first member is downgraded once.
         let steps = [(names[0], false), (names[0], true)] + names.dropLast().map { ($0, false) }
         async let faults: Void = world.injectFaults(for: time / 2)
         for (name, isPrevious) in steps {
             try await sleep(for: part(of: time / steps.count / 2))
-            world.restart(name) { $0.olderLevel = isPrevious ? level : nil }
+            world.restart(name) { $0.commandSet = isPrevious ? world.options.previousRelease : .next }
         }
         try await faults
-        try await expectLevel(Command.featureLevel - 1, after: .upgradeFinish, "a member has the previous release")
-        try await checkCommands(finishes: false, advice: names.count > 1 ? "left to upgrade: " : nil)
-        world.restart(names[names.count - 1]) { $0.olderLevel = nil }
+        try await expectLevel(CommandSet.floor, after: .upgradeFinish, "a member has the previous release")
+        if names.count > 1 { try await checkCommands(finishes: false, advice: "left to upgrade: ") }
+        world.restart(names[names.count - 1]) { $0.commandSet = .next }
         try await world.injectFaults(for: time / 4)
-        try await expectLevel(Command.featureLevel - 1, after: .upgradeStatus, "the upgrade was not finished")
+        try await expectLevel(CommandSet.floor, after: .upgradeStatus, "the upgrade was not finished")
         try await waitForStatus(with: "all members are upgraded")
         try await checkCommands(finishes: true, advice: "no upgrade is in progress")
-        try await expectLevel(Command.featureLevel, after: .upgradeStatus, "the upgrade was finished")
+        try await expectLevel(CommandSet.next.level, after: .upgradeStatus, "the upgrade was finished")
         try await world.injectFaults(for: time / 4)
     }
 
@@ -65,7 +67,7 @@ extension Operator {
         let end = world.elapsed + .seconds(60)
         while true {
             let result = try await commands.execute("upgrade finish", world.configuration().flags())
-            let isRaised = committedLevel == Command.featureLevel
+            let isRaised = committedLevel == CommandSet.next.level
             commands.require(finishes || !isRaised, "a member has the previous release", result)
             commands.require(isRaised || result.code == 1, "the feature level is \(committedLevel)", result)
             guard finishes, result.code != 0 else { break }
@@ -95,7 +97,7 @@ extension Operator {
                 let level = (try? await client.ask(.upgradeStatus, UpgradeRequest()) as UpgradeResponse)?.featureLevel
                 if level == UInt64(wanted) { return }
                 if level ?? 0 > wanted || world.elapsed > end {
-                    let invariant: Invariant = wanted == Command.featureLevel ? .e2 : .e1
+                    let invariant: Invariant = wanted == CommandSet.next.level ? .e2 : .e1
                     return world.violate(invariant, "the feature level is \(level ?? 0), although \(situation)")
                 }
                 try await sleep(for: .milliseconds(500))
@@ -108,6 +110,8 @@ extension RunOptions {
     /// The level of a cluster that runs the previous release. An earlier upgrade may not have been finished.
     var levelBeforeUpgrade: UInt32 {
         var random = stream(named: "release")
-        return random.pick([CommandSet.floor - 1, Command.featureLevel - 1])
+        return random.pick([CommandSet.floor - 1, CommandSet.floor])
     }
+
+    var previousRelease: CommandSet { .earlier(level: CommandSet.floor, clusterLevel: levelBeforeUpgrade) }
 }

@@ -55,7 +55,7 @@ enum OperatorPlan: String, CaseIterable, Sendable {
             features.flags += ["--backup-recipient=\(key.recipient)", "--backup-log-interval=2s"]
         }
         if self == .fullStore { features.quotaBytes = random.pick([4 << 10, 16 << 10, 64 << 10]) }
-        features.olderLevel = self == .upgrade ? options.levelBeforeUpgrade : nil
+        if self == .upgrade { features.commandSet = options.previousRelease }
         // A restore to a point in time replays the log with the default limit, so it cannot use a small one.
         if self != .archive, options.has(.fewClientIDs) {
             features.clientIDsMax = random.pick([4, 8])

@@ -18,7 +18,7 @@ extension WholeRun {
     }
 
     package var leaderSilentSince: Duration? {
-        guard world.options.profile == .minority, hasNewestLevel,
+        guard world.options.profile == .minority,
             !world.features.flags.contains("--leader-lease-reads"),
             let phase = world.phases.last, phase.fault?.silencesLeader == true
         else { return nil }

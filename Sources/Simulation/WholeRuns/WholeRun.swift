@@ -158,8 +158,6 @@ package final class WholeRun: WorkloadSite {
 
     package var hasFiles: Bool { true }
 
-    package var hasNewestLevel: Bool { plan != .upgrade }
-
     package var hasTinyStore: Bool { plan == .fullStore }
     package var sliceMax: Int { composition.sliceMax }
 

@@ -219,7 +219,7 @@ package final class AvailabilityWorkload: Workload {
         guard let phase = host.healthyPhase(at: began) else { return }
         let adapted = phase.lowerBound + Self.adaptationTime
         let latency = phase.upperBound - max(began, adapted)
-        // Below feature level 7, each change of users makes a call log in again, after a pause, also without a fault.
+        // Enabling or disabling authentication makes a call log in again, after a pause, also without a fault.
         let limit = activity == .newClient && !knowsMembers ? Self.searchTimeMax : Self.latencyMax
         if latency > limit, host.lastChangeOfUsers ?? .zero <= began {
             host.violate(

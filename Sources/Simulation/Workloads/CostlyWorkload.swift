@@ -15,7 +15,7 @@ package final class CostlyWorkload: Workload {
     package init(_ host: WorkloadHost) { self.host = host }
 
     package func work(_ worker: Worker) async throws {
-        guard host.hasNewestLevel, !host.hasTinyStore, host.requestBytesMax == nil else { return }
+        guard !host.hasTinyStore, host.requestBytesMax == nil else { return }
         try await worker.takeTurns(every: .seconds(5), expecting: [.invalid]) { [self] in
             let turn = turns.next()
             guard turn <= Self.turnsMax else { return }

@@ -64,8 +64,7 @@ package final class ElectionWorkload: Workload {
                         // The first request may have entered the queue without a response.
                         let hasLeft =
                             isWaiting ? error.cause == .unconfirmedLease : !hasWon && error.kind == .unavailable
-                        // Below feature level 7 a candidate has an ordinary session.
-                        if hasLeft, error.outcome == .unknown, worker.host.hasNewestLevel {
+                        if hasLeft, error.outcome == .unknown {
                             worker.host.violate(
                                 .goesOn, "\(worker.name) has left the queue because of an outage: \(error)")
                         }

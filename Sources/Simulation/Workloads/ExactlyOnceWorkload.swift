@@ -21,7 +21,6 @@ package final class ExactlyOnceWorkload: Workload {
     }
 
     package func work(_ worker: Worker) async throws {
-        guard host.hasNewestLevel else { return }
         let (topic, member) = (
             worker.client.topic("payments"), PartitionMember(worker.name, metadata: Value("\(worker.name):80"))
         )
@@ -170,7 +169,6 @@ package final class ExactlyOnceWorkload: Workload {
     }
 
     package func unfinished(_ client: HoldfastClient) async throws -> (Promise, String)? {
-        guard host.hasNewestLevel else { return nil }
         let status = try await client.topic("payments").status()
         let positions = status.listedConsumers.filter { $0.name != "overlapping" }
         guard positions.count == Self.partitions + 1, positions.allSatisfy({ $0.offset == status.nextOffset }) else {

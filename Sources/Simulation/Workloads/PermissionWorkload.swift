@@ -139,11 +139,10 @@ package final class PermissionWorkload: Workload {
             }
         default:
             var request = OutcomeRequest()
-            let expiry = NamedRequestExpiry.candidates(atMilliseconds: 0)[0]
             request.id =
                 worker.draw(below: 2) == 0
                 ? "c/\(1 + worker.draw(below: 24))/\(1 + worker.draw(below: 4))"
-                : "u/secret-\(worker.draw(below: 4));expires=\(expiry)"
+                : "u/secret-\(worker.draw(below: 4))"
             let response: OutcomeResponse = try await ann.ask(.operationsOutcome, request)
             return ("the outcome of \(request.id)", response.encoded())
         }

@@ -117,9 +117,7 @@ package final class QueueWorkload: Workload {
         let (name, attempts) = Self.queues[queue]
         let retries = WorkQueue.Retries(attempts: attempts, delay: worker.pick([nil, .zero, .seconds(1)]))
         let lastFailure = Guarded<(item: String, attempt: Int, lease: LeaseID, at: Duration)?>(nil)
-        // Workers of earlier releases change the keys themselves, beside the others.
-        let served = self.queue(name, worker.client)
-        let own = worker.happens(oneIn: 3) ? served.withoutService() : served
+        let own = self.queue(name, worker.client)
         try await worker.pause(upTo: .seconds(10))
         try await worker.keep("a worker of \(name)") {
             try await own.work(retries, timeToLive: worker.timeToLive, while: { true }) {

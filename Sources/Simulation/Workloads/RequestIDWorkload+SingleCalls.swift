@@ -51,13 +51,6 @@ extension RequestIDWorkload {
         }
     }
 
-    /// Runs `body`, and ignores the error with which a cluster at the previous release's feature level rejects it.
-    func afterUpgrade(_ body: () async throws -> Void) async throws {
-        do { try await body() } catch let error as HoldfastError where error.lacksFeatureLevel {
-            host.logFailure(error)
-        }
-    }
-
     /// Writes keys with a TTL. The model of the log checks their leases.
     func cache(_ order: Int, _ worker: Worker) async throws {
         let (client, key) = (worker.client.withPrefix("cached/"), Key("\(order % 2)"))

@@ -33,8 +33,8 @@ package final class RequestIDWorkload: Workload {
             case 8 where worker.draw(below: 3) == 0: try await book(order, worker.client)
             case 10, 11: try await callTogether(order, worker)
             case 12: try await signUp(order, worker.client)
-            case 13, 14: try await afterUpgrade { try await cache(order, worker) }
-            case 15: try await afterUpgrade { try await reserve(order, worker.client) }
+            case 13, 14: try await cache(order, worker)
+            case 15: try await reserve(order, worker.client)
             default: try await count(worker.client)
             }
         }

@@ -64,12 +64,8 @@ package final class RevocationWorkload: Workload {
         try await HoldfastClient.connected(with: configuration) { _ = try await $0.put(key, "installed", id: id) }
         if (try? await user.get(key)) != nil { host.violate(.permission, "a login has passed to the new user \(name)") }
         // Invented certificates: the simulation has no TLS, so no client uses them.
-        do throws(HoldfastError) {
-            _ = try await worker.client.change(.certificatesAccept, .invented(for: name + "-kept", of: name))
-            _ = try await worker.client.change(.certificatesRevoke, .invented(for: name))
-        } catch {
-            guard error.errorClass == .featureLevel else { throw error }
-        }
+        _ = try await worker.client.change(.certificatesAccept, .invented(for: name + "-kept", of: name))
+        _ = try await worker.client.change(.certificatesRevoke, .invented(for: name))
     }
 
     /// The user cannot log in again, so its session lasts only because the member knows its renewals.

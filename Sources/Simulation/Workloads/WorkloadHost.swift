@@ -39,8 +39,6 @@ package protocol WorkloadSite: Sendable {
     var restrictedUser: HoldfastClient.Configuration.User? { get }
     /// Nil unless `chaos` runs one workload alone.
     var stress: Stress? { get }
-    /// Whether the cluster has the newest feature level from the start.
-    var hasNewestLevel: Bool { get }
 
     /// Whether the guarantees that this workload checks apply now. If not, it runs only to create load for other
     /// checks.
@@ -72,7 +70,6 @@ extension WorkloadSite {
     package var leaderSilentSince: Duration? { nil }
     package var sharedEndpoint: SharedEndpoint? { nil }
     package var stoppedMembers: Set<String> { [] }
-    package var hasNewestLevel: Bool { false }
 
     package func keepsPromises(of type: any Workload.Type) -> Bool { true }
 }

@@ -32,7 +32,7 @@ import Testing
             }
         let conditions: [(MemberRequirements, String)] = [
             (.joined, "joining"), (.voter, "learner"), (.noMigration, "migration"),
-            ([.noCorruptAlarm, .intactData], "corrupt"), (.floor, "below level 6"), (.current, "behind"),
+            ([.noCorruptAlarm, .intactData], "corrupt"), (.floor, "below level 7"), (.current, "behind"),
         ]
         let served = conditions.filter { method.needs.isDisjoint(with: $0.0) }.map(\.1).joined(separator: ", ")
         let paths = method.jsonPaths.map { "`\($0)`" }.joined(separator: ", ")

@@ -54,11 +54,7 @@ import Testing
     @Test(arguments: [
         ("grpc: received message larger than max (9 vs. 8)", ErrorClass.tooLarge, true),
         ("grpc: trying to send message larger than max (9 vs. 8)", .split, false),
-        ("holdfast: LIMIT: the quota of user \"a\" allows 5 writes per second", .writeRate, true),
-        ("holdfast: LIMIT: the quota of user \" writes per second\" allows 5 keys", .quota, true),
-        ("holdfast: LIMIT: the topic has its maximum number of consumers", .giveUp, true),
-        ("holdfast: this member has no memory for so large a request now; retry later, or split it", .split, true),
-        ("holdfast: the write was applied at revision 7, but there is no memory; retry later", .giveUp, false),
+        ("holdfast: the quota of user \"a\" allows 5 watchers", .quota, true),
     ])
     func `without trailers the table of fixed texts decides`(text: String, expected: ErrorClass, isRejection: Bool) {
         let error = ErrorMeaning(Status(.resourceExhausted, text))
@@ -70,6 +66,12 @@ import Testing
         for reason in [denied.rpcText, denied.message, "\(denied.message): a cause"] {
             expectEqual(ErrorMeaning(reason: reason).etcdError, .permissionDenied)
         }
+    }
+
+    @Test func `the health of a member is recognised in the texts of its responses`() {
+        expectEqual(ErrorMeaning(reason: Failover.unablePrefix + "a cause").declinedHealth, .unable)
+        expectEqual(ErrorMeaning(reason: Failover.slowPrefix + "a cause").declinedHealth, .slow)
+        expectEqual(ErrorMeaning(reason: Failover.diskFull).errorClass, .diskFull)
     }
 
     @Test func `what a learner does not do another member may`() {

@@ -34,19 +34,4 @@ import Testing
         expectTrue(error(.invalidArgument, .authOldRevision).isOutage)
         expectTrue(!error(.invalidArgument, .authenticationFailed).isOutage)
     }
-
-    @Test func `a login is retried while too many others wait`() {
-        let message = "holdfast: more than 64 password checks wait on this member; retry later"
-        expectTrue(ErrorMeaning(Status(.resourceExhausted, message)).isPassing)
-    }
-
-    @Test func `a limit passes if the member says to retry later`() {
-        func isPassing(_ message: String) -> Bool {
-            HoldfastError(
-                Status(.resourceExhausted, "holdfast: LIMIT: \(message)"), trailers: Metadata(), mayBeApplied: false
-            ).isPassing
-        }
-        expectTrue(isPassing("the cluster has its maximum number of client IDs; retry later"))
-        expectTrue(!isPassing("this lock has its maximum number of waiters"))
-    }
 }

@@ -70,6 +70,15 @@ import TimeTestKit
         }
     }
 
+    @Test func `a name that looks as if it had an expiry is one request ID`() async throws {
+        try await withTestServer { client in
+            let id = RequestID("order;expires=1")
+            let revision = try await client.put("order", "paid", id: id)
+            try await expectEqual(client.put("order", "paid", id: id), revision)
+            try await expectEqual(client.outcome(of: id), .applied(revision))
+        }
+    }
+
     @Test func `an item is in its queue if the outcome says so`() async throws {
         try await withTestServer { client in
             let found = try await outcomes(client) {

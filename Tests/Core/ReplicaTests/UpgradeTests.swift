@@ -7,7 +7,7 @@ import Testing
 @testable import Replica
 
 @Suite("The floor, and the end of an upgrade") struct UpgradeTests {
-    private static let (floor, newest) = (CommandSet.floor, Command.featureLevel)
+    private static let (floor, newest) = (CommandSet.floor, CommandSet.next.level)
     private static let previous = CommandSet.earlier(level: floor, clusterLevel: floor)
     /// The previous release, to which the upgrade was not finished.
     private static let unfinished = CommandSet.earlier(level: floor, clusterLevel: floor - 1)
@@ -33,7 +33,7 @@ import Testing
     private func upgrade(_ ids: [MemberID], _ cluster: inout SimulatedCluster) {
         for id in ids {
             cluster.stop(id)
-            cluster.machine(id).commandSet = .current
+            cluster.machine(id).commandSet = .next
             cluster.start(id)
             expectTrue(cluster.run(milliseconds: 3_000) { $0.leader != nil })
             cluster.run(milliseconds: 2_000)
@@ -87,7 +87,7 @@ import Testing
         expectTrue(cluster.run(milliseconds: 3_000) { $0.leader != nil })
         expectNil(rejection(of: put, at: ids[0], &cluster))
         expectNil(cluster[ids[0]]?.state.members[ids[2].rawValue])
-        expectEqual(cluster[ids[0]]?.state.featureLevel, Self.newest)
+        expectEqual(cluster[ids[0]]?.state.featureLevel, Command.featureLevel)
     }
 
     @Test("an upgraded cluster keeps the older level until the upgrade is finished, at any member", arguments: 0...2)

@@ -11,15 +11,16 @@ import Testing
 @Suite struct OverviewTests {
     @Test func `a roll call counts only reports that were made after it began`() {
         let call = RollCall(continuing: [], at: MemberID(1), now: Instant(nanoseconds: 100))
-        func counts(sentAt: UInt64 = 7, echo: UInt64, unheard: [UInt64] = [], arrival: UInt64) -> Bool {
+        func counts(echo: UInt64, unheard: [UInt64] = [], arrival: UInt64) -> Bool {
             var report = MemberReport()
-            (report.sentAt, report.echo, report.unheard) = (sentAt, echo, unheard)
+            report.echo = echo
+            report.unheard = unheard
             return call.counts(report, arrivedAt: Instant(nanoseconds: arrival))
         }
         expectTrue(counts(echo: 100, arrival: 101))
         expectTrue(!counts(echo: 99, arrival: 101), "it was under way")
         expectTrue(counts(echo: 0, unheard: [1], arrival: 101), "the request cannot arrive")
-        expectTrue(counts(sentAt: 0, echo: 0, arrival: 101) && !counts(sentAt: 0, echo: 0, arrival: 99), "0.3.0")
+        expectTrue(!counts(echo: 0, unheard: [1], arrival: 99), "it arrived too early")
     }
 
     @Test func `a roll call continues only at the member that began it`() {

@@ -89,6 +89,51 @@ import Testing
         expectEqual(items.map(\.value), (1...40).map { Array("\($0)".utf8) })
     }
 
+    private func put(_ keys: [String]) throws {
+        for first in stride(from: 0, to: keys.count, by: 100) {
+            let puts = keys[first...].prefix(100).map { PutOperation(key: Array($0.utf8), value: []) }
+            try member.apply(.transaction(Transaction(success: puts.map { .put($0) })))
+        }
+        member.settle()
+    }
+
+    private func id(_ number: UInt64) -> String { String(decoding: QueueLayout.id(at: number, 0), as: UTF8.self) }
+
+    @Test func `a search continues past more keys than one call reads`() throws {
+        try put((0..<StoredQueue.keysMax + 100).map { "q/t0-\($0)" })
+        var request = WaitForItemRequest()
+        request.queue = queue
+        let wait = try begin(.queuesWait, request)
+        let none: TakeItemResponse = try response(to: take(1))
+        expectTrue(none.token == 0 && !none.more && wait.status == nil)
+
+        try put(1)
+        member.finish(wait)
+        expectEqual(wait.status, .ok)
+        expectEqual((try response(to: take(2)) as TakeItemResponse).value, Array("1".utf8))
+    }
+
+    @Test func `a take deletes the counts of items before it that were deleted by hand`() throws {
+        let failed = (UInt64(1)...100).flatMap { ["q.failed/\(id($0))", "q.attempts/\(id($0))"] }
+        try put(failed + ["q.attempts/\(id(101))", "q/\(id(102))", "q.attempts/\(id(102))"])
+        let item: TakeItemResponse = try response(to: take(1))
+        expectEqual(item.attempt, 2)
+        expectTrue(try finish(.complete, item, 1))
+        expectEqual(member.host.node.state.view.keyCount, failed.count)
+    }
+
+    @Test(arguments: [true, false])
+    func `leftovers are deleted on request, and marks only with a retry`(discards: Bool) throws {
+        let counts = (UInt64(1)...100).map { "q.attempts/\(id($0))" }
+        try put(counts + ["q/\(id(101))", "q.taken/\(id(101))", "q.attempts/failed/\(id(102))"])
+        var request = RetryItemRequest()
+        request.queue = queue
+        request.leftovers = true
+        request.discard = discards
+        expectTrue((try response(to: begin(.queuesRetry, request)) as ChangeItemResponse).succeeded)
+        expectEqual(member.host.node.state.view.keyCount, discards ? 2 : 1)
+    }
+
     @Test func `an item ends one wait, and more while it stays free`() throws {
         var request = WaitForItemRequest()
         request.queue = queue

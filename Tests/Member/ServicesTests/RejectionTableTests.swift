@@ -17,7 +17,7 @@ import Testing
 @Suite struct RejectionTableTests {
     enum Condition: CaseIterable {
         case none, storeQuota, memoryLimit, tenantQuota, rate, noPermission, expiredToken, noSpace, corruptMember
-        case corruptCluster, migrationTarget, mirrorTarget, learner, lowFeatureLevel, staleFencingToken
+        case corruptCluster, migrationTarget, mirrorTarget, learner, staleFencingToken
         case repeatedRequestID, reusedRequestID, forgottenRequestID, noLeader, fullQueue, stopping
         case belowFloor, joining, catchingUp, cutOff
 
@@ -64,7 +64,7 @@ import Testing
             switch reason {
             case .noLeader, .timedOutBeforeHandOver: [.noLeader, .cutOff, .joining]
             case .tooManyRequests, .diskFull: [.fullQueue]
-            case .featureLevel: [.lowFeatureLevel, .belowFloor]
+            case .featureLevel: [.belowFloor]
             case .stopping, .timedOut, .leaderLost: [.stopping]
             case .tooLarge, .membership: []
             }
@@ -82,7 +82,6 @@ import Testing
             case .corruptMember, .corruptCluster: "corrupt cluster"
             case .migrationTarget, .mirrorTarget: "holdfast migrate"
             case .learner: "learner"
-            case .lowFeatureLevel: "feature level"
             case .staleFencingToken: "STALE_TOKEN"
             case .reusedRequestID: "OPID_MISMATCH"
             case .forgottenRequestID: "OPID_FORGOTTEN"
@@ -117,7 +116,7 @@ import Testing
                     .inspectGroups, .inspectQueues, .inspectMessages, .inspectChanges, .inspectRevision,
                 ])
             case .none, .storeQuota, .memoryLimit, .tenantQuota, .rate, .noPermission, .expiredToken, .noSpace,
-                .corruptCluster, .migrationTarget, .mirrorTarget, .learner, .lowFeatureLevel, .staleFencingToken,
+                .corruptCluster, .migrationTarget, .mirrorTarget, .learner, .staleFencingToken,
                 .repeatedRequestID, .reusedRequestID, .forgottenRequestID, .noLeader, .fullQueue, .stopping:
                 nil
             }
@@ -148,11 +147,11 @@ import Testing
     /// A member in the condition, and a token for the calls.
     private func member(in condition: Condition) throws -> (MemberInMemory, token: [UInt8]?) {
         if condition == .belowFloor {
-            return (try MemberInMemory(commandSet: .earlier(level: CommandSet.floor, clusterLevel: 5)), nil)
+            let unfinished = CommandSet.earlier(level: CommandSet.floor, clusterLevel: CommandSet.floor - 1)
+            return (try MemberInMemory(commandSet: unfinished), nil)
         }
-        let older = CommandSet.earlier(level: CommandSet.floor, clusterLevel: CommandSet.floor)
         var member = try MemberInMemory(
-            voters: condition == .noLeader ? 3 : 1, commandSet: condition == .lowFeatureLevel ? older : .current,
+            voters: condition == .noLeader ? 3 : 1,
             joins: condition == .joining)
         if ![.noLeader, .joining, .migrationTarget, .mirrorTarget].contains(condition) {
             try SampleRequests.prepare(member)
@@ -190,7 +189,6 @@ import Testing
         case .cutOff:
             member.host.enqueue(notice: .stepDown(for: .seconds(3_600)))
             member.settle()
-        case .lowFeatureLevel: member = try MemberInMemory(after: member)
         case .none, .learner, .staleFencingToken, .repeatedRequestID, .reusedRequestID,
             .forgottenRequestID, .noLeader, .joining, .fullQueue, .stopping, .belowFloor:
             break

@@ -156,15 +156,10 @@ import Testing
 
     @Test(
         arguments: [
-            ([], 7, true), ([], 6, false), (["--auto-compaction-retention=0"], 7, false),
-            (["--quota-compaction=false"], 7, false),
-        ] as [([String], UInt32, Bool)])
-    func `without a retention, history takes a quarter of the quota from level 7 on`(
-        flags: [String], level: UInt32, compacts: Bool
-    ) throws {
-        let member = try MemberInMemory(
-            flags: flags + ["--quota-backend-bytes=100000"],
-            commandSet: level == 7 ? .current : .earlier(level: level, clusterLevel: level))
+            ([], true), (["--auto-compaction-retention=0"], false), (["--quota-compaction=false"], false),
+        ] as [([String], Bool)])
+    func `without a retention, history takes a quarter of the quota`(flags: [String], compacts: Bool) throws {
+        let member = try MemberInMemory(flags: flags + ["--quota-backend-bytes=100000"])
         for _ in 0..<6 { try expectNil(put(1, 10, of: .quota, on: member)) }
         for _ in 0..<3 { try member.pass(.seconds(1)) }
         let history = member.host.node.state.view.historyBytes

@@ -16,8 +16,8 @@ from harness.api import rejection
 from harness.writer import FAILOVER_SECONDS, Baseline, Writer
 
 # The feature level of each released commit.
-LEVELS = {"0b02eb4": 2, "abf8708": 4, "dcc07189": 5, "681333c0": 6}
-HELD_BACK = "serves no clients below feature level 6"
+LEVELS = {"0b02eb4": 2, "abf8708": 4, "dcc07189": 5, "681333c0": 6, "4fde6936": 7}
+HELD_BACK = "serves no clients below feature level 7"
 
 
 def ask(cluster: Cluster, words: str, program: str | None = None) -> str:
@@ -57,30 +57,94 @@ def restart_each(step: str, cluster: Cluster, writer: Writer, server: Server) ->
         run(writer.program, "topic", "publish", "events", text, environment=variables)
         run(writer.program, "lock", "jobs", "--", "true", environment=variables)
         run(writer.program, "unique", "claim", "users", text, "ann", environment=variables)
+        run(writer.program, "queue", "put", "mail", text, environment=variables)
 
 
-def test_request_ids_and_counters_across_the_upgrade(lab: Lab) -> None:
-    cluster = released_cluster(lab, "681333c0", size=1)
+def test_from_4fde6936(lab: Lab) -> None:
+    """The clients of that release write, work on a queue and consume a topic, while the members change three times."""
+    older, newer = Server(programs.released("4fde6936")), programs.holdfast()
+    cluster = released_cluster(lab, "4fde6936")
+    at = ["--endpoints", cluster.endpoints, "--timeout", "60s"]
+    readers = [lab.start("worker", older.path, *at, "queue", "work", "mail", "--", "sh", "-c", "cat; echo"),
+               lab.start("consumer", older.path, *at, "topic", "consume", "events", "readers", "--group",
+                         "--partitions", "2", "--", "sh", "-c", "cat; echo")]
 
-    def repeat(step: str, count: int) -> None:
-        ask(cluster, "put order paid --request-id order")
-        ask(cluster, "unique claim users ann 7 --and users=anna --put account=7 --request-id sign-up")
-        ask(cluster, "queue put mail hello --request-id mail")
-        expect(f"{step}: the outcome", ask(cluster, "outcome order").split()[0], "applied")
-        expect(f"{step}: the counter", ask(cluster, "add visits").strip(), str(count))
-        versions = re.findall(r'"version":"?(\d+)', ask(cluster, "get a p -w json"))
-        expect(f"{step}: the account, the item and the order are written once", versions, ["1"] * 3)
-        brief = attempt(programs.built("holdfast"), "put", "ttl", "1", "--ttl=1h", "--endpoints", cluster.endpoints)
-        expect(f"{step}: a TTL needs level 7", "Nothing was changed" in brief.stderr, count < 3)
+    def repeat(step: str, program: str) -> None:
+        for words in ["put order paid --request-id order", "queue put orders 1 --request-id item",
+                      "unique claim users bob 7 --put account=7 --request-id sign-up"]:
+            ask(cluster, words, program)
+        expect(f"{step}: the addition", ask(cluster, "add visits --request-id visit", program).strip(), "1")
+        expect(f"{step}: the outcome", ask(cluster, "outcome order", program).split()[0], "applied")
+        expect(f"{step}: the item", ask(cluster, "queue status orders", program).split(",")[0], "1 waiting")
+        versions = [re.findall(r'"version":"?(\d+)', ask(cluster, f"get {key} -w json")) for key in ["account", "order"]]
+        expect(f"{step}: the account and the order are written once", versions, [["1"], ["1"]])
 
-    repeat("0.3.0", 1)
+    repeat("before", older.path)
+    steps = {"upgrade": newer, "back": older, "second upgrade": newer}
+    with Baseline(lab, older.path) as baseline, Writer(older.path, cluster.endpoints) as writer:
+        writer.wait_for_writes()
+        for step, server in steps.items():
+            restart_each(step, cluster, writer, server)
+            repeat(step, older.path)
+        baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
+    expect("no write has failed", writer.errors, [])
+    for reader in readers:
+        for text in [f"{step}, {member.name}" for step in steps for member in cluster]:
+            reader.wait_for_output(text)
+    repeat("with the new command", newer.path)
+    expect("there is nothing to finish", "level 7: no upgrade is in progress" in ask(cluster, "upgrade finish"))
+
+
+def unfinished_cluster(lab: Lab, size: int) -> Cluster:
+    """Its members run 0.4.0 at level 6."""
+    cluster = released_cluster(lab, "681333c0", size)
+    for member in cluster:
+        member.stop()
+        member.server = Server(programs.released("4fde6936"))
+    expect("the level has not risen", level(cluster.start()), 6)
+    return cluster
+
+
+def test_unfinished_upgrade_to_4fde6936(lab: Lab) -> None:
+    """The upgrade to that release was never finished. The first new member is a follower."""
+    older, cluster = Server(programs.released("4fde6936")), unfinished_cluster(lab, 3)
+    with Baseline(lab, older.path) as baseline, Writer(older.path, cluster.endpoints) as writer:
+        writer.wait_for_writes()
+        cluster.members.sort(key=Member.is_leader)
+        for step, server in [("upgrade", programs.holdfast()), ("back", older)]:
+            restart_each(step, cluster, writer, server)
+            expect(f"{step}: the level is the floor", level(cluster), 7)
+        baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
+    expect("no write has failed", writer.errors, [])
+
+
+def test_client_before_the_members(lab: Lab) -> None:
+    cluster = unfinished_cluster(lab, 1)
+    for words in ["lock jobs -- true", "add visits", "put a 1 --request-id a", "queue status mail",
+                  "topic configure events --messages 9", "quota set prefix a --keys 9"]:
+        done = attempt(lab.holdfast, "--endpoints", cluster.endpoints, *words.split())
+        expect(f"{words} names the step: {done.stderr}", (done.returncode, "upgrade" in done.stderr), (1, True))
+    update = rejection(lambda: cluster[0].call("/holdfast/v1/topics/update", topic="events", messages=9))
+    expect("so does the member", "this needs feature level 7" in update)
+    expect("nothing has changed", len(cluster[0].keys()), 0)
+
+
+def test_two_releases_behind(lab: Lab) -> None:
+    cluster = released_cluster(lab, "681333c0")
+    first, older = cluster[0], cluster.server
+    first.put("key")
+    first.stop()
+    first.server = programs.holdfast()
+    first.launch()
+    wait_until("the new member names the others", lambda: HELD_BACK in attempt(
+        lab.holdfast, "get", "key", "--endpoints", first.endpoint, "--timeout", "10s").stderr)
+    expect("they still serve", cluster[1].get("key"), "value")
     stop_and_upgrade(cluster)
-    cluster.start()
-    repeat("level 6", 2)
-    ask(cluster, "upgrade finish")
-    repeat("level 7", 3)
-    ask(cluster, "put later paid --request-id later")
-    ask(cluster, "put later paid --request-id later", programs.released("681333c0"))
+    expect("all together rise to the floor", (cluster.start()[0].get("key"), level(cluster)), ("value", 7))
+    first.stop()
+    first.server = older
+    first.launch().process.exit_code()
+    expect("the older release ends, and logs why", "this release is too old for the cluster" in first.process.output())
 
 
 def test_new_directory_stops_released_programs(lab: Lab) -> None:
@@ -93,81 +157,6 @@ def test_new_directory_stops_released_programs(lab: Lab) -> None:
         expect("it names the version", "format version 4" in member.process.output())
     member.server = programs.holdfast()
     expect("the data is still there", member.start().get("key"), "value")
-
-
-def test_unfinished_upgrade_to_681333c0(lab: Lab) -> None:
-    """The upgrade to that release was never finished. The first new member is a follower."""
-    older = Server(programs.released("681333c0"))
-    cluster = released_cluster(lab, "dcc07189")
-    with Baseline(lab, older.path) as baseline, Writer(older.path, cluster.endpoints) as writer:
-        writer.wait_for_writes()
-        restart_each("to 0.3.0", cluster, writer, older)
-        expect("the level has not risen", level(cluster), 5)
-        cluster.members.sort(key=Member.is_leader)
-        for step, server in [("upgrade", programs.holdfast()), ("back", older)]:
-            restart_each(step, cluster, writer, server)
-            expect(f"{step}: the level is the floor", level(cluster), 6)
-        baseline.expect_within("the longest wait of a write", writer.longest_wait(), FAILOVER_SECONDS)
-    expect("no write has failed", writer.errors, [])
-
-
-def test_from_681333c0(lab: Lab) -> None:
-    """Settings are merged at the older members, at level 6 and at level 7."""
-    older, newer = Server(programs.released("681333c0")), programs.holdfast()
-    cluster = released_cluster(lab, "681333c0")
-    at = ["--endpoints", cluster.endpoints, "--timeout", "60s"]
-    for words in ["unique configure mail --steps email", "unique claim mail Ann@x.org 1"]:
-        run(older.path, *words.split(), *at)
-
-    def new(words: str) -> str:
-        return run(newer.path, *words.split(), *at)
-
-    def check_merging(name: str) -> None:
-        for words in [f"topic configure {name} --messages 5", f"partition configure {name} --partitions 2 --drain a",
-                      f"partition configure {name} --drain b", f"quota set prefix {name} --keys 77"]:
-            new(words)
-        expect(f"{name}: a topic keeps its limit", "5 messages" in new(f"topic configure {name} --age 1h"))
-        expect(f"{name}: so does the journal", "messages" in new("topic configure $audit --age 1h"))
-        expect(f"{name}: both are drained", "a,b" in new(f"partition show {name}"))
-        new(f"quota set prefix {name} --writes 88")
-        wait_until(f"{name}: a quota has both limits", lambda: re.search(f"{name}.* of 77 .* 88 ", new("quota list")))
-
-    last = cluster[2]
-    check_merging("older")
-    new("unique configure addresses --steps trim,email")
-    new("unique claim addresses Ann@x.org 1")
-    other = attempt(newer.path, "unique", "claim", "addresses", "ann@x.org", "2", *at)
-    expect("addresses ignore case", other.returncode != 0)
-    expect("there is no upgrade to finish", "no member runs" in attempt(newer.path, "upgrade", "finish", *at).stderr)
-    with Writer(older.path, cluster.endpoints) as writer:
-        writer.wait_for_writes()
-        restart_each("upgrade", cluster, writer, newer)
-        check_merging("unfinished")
-        for step, server in [("back", older), ("second upgrade", newer)]:
-            restart_each(step, cluster, writer, server)
-    expect("no write has failed", writer.errors, [])
-    expect("the level has not risen by itself", level(cluster), 6)
-    update = rejection(lambda: last.call("/holdfast/v1/topics/update", topic="events", messages=9))
-    expect("a new method waits", "this needs feature level 7" in update)
-    new("upgrade finish")
-    check_merging("finished")
-    new("unique configure mail --steps trim,email")
-    expect("a stored namespace keeps its steps", "ann@x.org" in new("unique claim mail ann@x.org 2"))
-    (lab.folder / "mail.csv").write_text(new("unique export mail"), encoding="utf-8")
-    expect("and so does its export", "2 claimed" in new("unique import copy mail.csv"))
-    run(older.path, "partition", "configure", "finished", "--pause", *at)
-    last.stop()
-    last.server = older
-    last.launch().process.exit_code()
-    expect("the older release ends, and logs why", "this release is too old for the cluster" in last.process.output())
-
-
-def test_finish_at_an_older_member(lab: Lab) -> None:
-    cluster = lab.cluster(server=Server(programs.released("681333c0")))
-    cluster[0].server = programs.holdfast()
-    older = cluster.start()[2]
-    wait_until("the releases are recorded", lambda: "supports level 7" in ask(cluster, "upgrade status"))
-    expect("it fails", attempt(lab.holdfast, "upgrade", "finish", "--endpoints", older.endpoint).returncode, 1)
 
 
 def test_data_of_every_release(lab: Lab) -> None:
@@ -185,11 +174,11 @@ def test_data_of_every_release(lab: Lab) -> None:
         run(program, "snapshot", "save", backup, "--endpoints", cluster[0].endpoint)
         stop_and_upgrade(cluster)
         expect(f"{commit}: the directories of level {old_level}", (contents(cluster.start()), level(cluster)),
-               (expected, 6))
+               (expected, 7))
         cluster.kill()
-        for flags, new_level in [(["--keep-revisions"], 6), ([], 7)]:
+        for flags in [["--keep-revisions"], []]:
             restored = lab.cluster(1).restore(backup, *flags).start()
-            expect(f"{commit}: the backup {flags}", (contents(restored), level(restored)), (expected, new_level))
+            expect(f"{commit}: the backup {flags}", (contents(restored), level(restored)), (expected, 7))
             restored.kill()
 
 
@@ -197,7 +186,7 @@ def test_old_backup_log_restores_to_a_moment(lab: Lab) -> None:
     def has_backup(folder: Path) -> bool:
         return any(folder.rglob("*.backup"))
 
-    for commit in ["abf8708", "dcc07189", "681333c0"]:
+    for commit in ["abf8708", "dcc07189", "681333c0", "4fde6936"]:
         folder = f"backups-{commit}"
         member = released_cluster(lab, commit, 1, ["--backup-directory", folder, "--backup-interval", "8760h"])[0]
         wait_until("there is a backup", partial(has_backup, lab.folder / folder))
@@ -214,7 +203,7 @@ def test_older_peer_gets_a_message(lab: Lab) -> None:
     first.put("key")
     first.stop()
     first.server = programs.holdfast()
-    first.launch().process.wait_for_output("no common protocol version.*Stop all members.*0.3.0")
+    first.launch().process.wait_for_output("no common protocol version.*Stop all members")
     cluster[1].process.wait_for_output("no common protocol version")
     text = rejection(first.get, "key")
     expect(text, HELD_BACK in text and "m1 (" in text)
@@ -270,7 +259,7 @@ def member_of_0_2_0(lab: Lab) -> Member:
     return member
 
 
-def test_copies_reject_a_cluster_below_level_6(lab: Lab) -> None:
+def test_copies_reject_a_cluster_below_the_floor(lab: Lab) -> None:
     old, new, etcd = member_of_0_2_0(lab), lab.member().start(), lab.member(server=programs.etcd_3_5()).start()
     for member in [old, new]:
         run(programs.released("dcc07189"), "topic", "configure", "t", "--endpoints", member.endpoint)

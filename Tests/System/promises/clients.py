@@ -45,7 +45,7 @@ def test_second_client_after_a_restore(lab: Lab) -> None:
 
 
 def test_client_ids_of_a_rebuilt_cluster(lab: Lab) -> None:
-    """Its client has no cursor, as one of 0.3.0."""
+    """Its client has no cursor."""
     member = lab.member().start()
     old, new = connect(member.endpoint), connect(member.endpoint)
     old._core._cluster.history.take = mock.Mock()

@@ -287,8 +287,8 @@ def test_forged_marks_reveal_no_keys(lab: Lab) -> None:
 
 def test_command_on_etcd(lab: Lab) -> None:
     etcd = lab.member(server=programs.etcd_3_5()).start()
-    work = command(etcd, "queue", "work", "q", f"--ttl={TTL}s", "--attempts=1", "--limit=1", "--")
     run(*command(etcd, "queue", "put", "q", "job"))
-    attempt(*work, "false")
-    run(*command(etcd, "queue", "retry", "q"))
-    expect("it needs no service", run(*work, "cat").strip(), "job")
+    for words in [["work", "q", f"--ttl={TTL}s", "--limit=1", "--", "cat"], ["status", "q"], ["retry", "q"]]:
+        done = attempt(*command(etcd, "queue", *words))
+        expect(f"{words[0]} needs Holdfast", (done.returncode, "holdfast.v1.Queues" in done.stderr), (1, True))
+    expect("the item stays", len(etcd.keys()), 1)

@@ -2,7 +2,7 @@ internal import EtcdAPI
 internal import GRPC
 internal import HoldfastAPI
 
-/// The only place where the client reads the text of an error: the fixed texts of etcd, of gRPC libraries, and of members of 0.3.0.
+/// The only place where the client reads the text of an error: the fixed texts of etcd, of gRPC libraries, and in responses.
 enum FixedErrors {
     /// The first row that matches counts.
     private static let rows: [(text: String, errorClass: ErrorClass, isRejection: Bool)] = [
@@ -13,33 +13,14 @@ enum FixedErrors {
         ("grpc: …", .giveUp, false),
         ("unknown method … for service holdfast.v1.…", .featureLevel, true),
 
-        // A watcher is rejected in a response, which has no trailers.
+        // The reason of a canceled watch and the errors in a member's status are in responses, which have no trailers.
         ("holdfast: the quota of …", .quota, true),
-
-        // Members of 0.3.0 report no error classes.
         (Failover.unablePrefix + "…", .memberUnable, true),
         (Failover.slowPrefix + "…", .memberSlow, true),
         (Failover.diskFull, .diskFull, true),
-        ("holdfast: BUSY: …", .retry, true),
-        ("holdfast: LIMIT: the quota of … writes per second", .writeRate, true),
-        ("holdfast: LIMIT: the quota of …", .quota, true),
-        ("holdfast: LIMIT: …; retry later", .wait, true),
-        ("holdfast: LIMIT: …", .giveUp, true),
-        ("holdfast: OFFSET_GONE: " + TimeRequest.otherHistoryMessage, .otherHistory, true),
-        ("holdfast: more than … password checks wait on this …", .retry, true),
-        ("holdfast: this member has no memory for so large a response …", .noMemory, true),
-        ("holdfast: this member has no memory for so large a request …", .split, true),
-        ("holdfast: the response would take …", .split, true),
-        ("holdfast: the write was applied …", .giveUp, false),
-        ("holdfast: this needs feature level …", .featureLevel, true),
-        // Members of 0.3.0 require an expiry in a request ID.
-        ("holdfast: holdfast-request-id must be …", .featureLevel, true),
-        ("holdfast: id must be the holdfast-request-id of the write", .featureLevel, true),
-        ("holdfast: … needs feature level …: run `holdfast upgrade finish`", .featureLevel, true),
     ]
 
     private static let patterns = rows.map { Pattern($0.text) }
-    private static let shortage = Pattern("…; retry later")
     private static let etcdRejections: Set<EtcdError> = [.noLeader, .tooManyRequests, .noSpace]
     private static let rejections: Set<StatusCode> = [
         .invalidArgument, .notFound, .alreadyExists, .permissionDenied, .failedPrecondition, .outOfRange,
@@ -62,8 +43,7 @@ enum FixedErrors {
         if let row = patterns.firstIndex(where: { $0.matches(text) }).map({ rows[$0] }) {
             return (status, nil, row.errorClass, row.isRejection || (isRejection && row.errorClass != .retry))
         }
-        let isShortage = status.code == .resourceExhausted && shortage.matches(text)
-        return (status, nil, isShortage ? .wait : ErrorClass(statusCode: status.code.rawValue), isRejection)
+        return (status, nil, ErrorClass(statusCode: status.code.rawValue), isRejection)
     }
 
     /// etcd's reasons have the form in which gRPC libraries print an error. A member may add a cause to etcd's text instead.

@@ -1,4 +1,3 @@
-internal import ClientCore
 internal import EtcdAPI
 internal import HoldfastAPI
 internal import LinuxSystem
@@ -77,125 +76,55 @@ extension HoldfastClient {
 
     /// Like ``outcome(of:)``, but with the stored result or rejection.
     package func report(on request: RequestID) async throws(HoldfastError) -> RequestReport {
-        guard request.isNamed else { return try RequestReport(await outcome(ofText: request.text)) }
         guard !request.isTooOld else { return RequestReport(outcome: .forgotten) }
-        if request.canOmitExpiry {
-            do throws(HoldfastError) { return try RequestReport(await outcome(ofText: request.text)) } catch {
-                guard error.lacksFeatureLevel else { throw error }
-            }
-        }
-        return try await withEachExpiry(of: request, orElse: RequestReport(outcome: .forgotten)) {
-            id throws(HoldfastError) in
-            let response = try await outcome(ofText: id.textWithExpiry)
-            guard response.state != .unknown else { return nil }
-            return try RequestReport(response)
-        }
-    }
-
-    private func outcome(ofText text: String) async throws(HoldfastError) -> OutcomeResponse {
         var query = OutcomeRequest()
-        query.id = text
-        return try await read(.operationsOutcome, query)
+        query.id = request.sentText
+        return try RequestReport(await read(.operationsOutcome, query))
     }
 
     /// Sends a write with an ID of the application.
     func perform(_ request: CallRequest, named id: RequestID) async throws(HoldfastError) -> CallResponse {
-        func send(as text: String) async throws(HoldfastError) -> CallResponse {
-            var request = request
-            request.namedID = text
-            if Self.addsFreshItems { request.fields.append((NewItems.field, "1")) }
-            return try await performAtRate(request)
-        }
-        if id.canOmitExpiry, id.hasValidName, !id.isTooOld {
-            do throws(HoldfastError) {
-                if try await checksRequestIDs() { return try await send(as: id.text) }
-            } catch {
-                guard error.lacksFeatureLevel, !Self.addsFreshItems else { throw error.of(id) }
-            }
-        }
-        return try await write(named: id) { id throws(HoldfastError) in try await send(as: id.textWithExpiry) }
-    }
-
-    /// Whether the write adds queue items with newly generated IDs. Such a write can be retried only with a request ID
-    /// that has no expiry.
-    @TaskLocal private static var addsFreshItems = false
-
-    /// Sends a write that adds items to queues.
-    ///
-    /// - Parameter attempt: gets the request ID to send, and whether the IDs of the items must be derived from it. They
-    ///   must be below feature level 7, and for a write that was first sent before the upgrade: a retry then needs the
-    ///   same items.
-    func writeItems<Success: Sendable>(
-        named id: RequestID, _ attempt: (RequestID, _ derivesItems: Bool) async throws(HoldfastError) -> Success
-    ) async throws(HoldfastError) -> Success {
-        if id.canOmitExpiry, id.hasValidName {
-            let result = await Self.$addsFreshItems.withValue(true) { () async -> Result<Success, HoldfastError> in
-                do throws(HoldfastError) { return .success(try await attempt(id, false)) } catch {
-                    return .failure(error)
-                }
-            }
-            guard case .failure(let error) = result, error.lacksFeatureLevel || error.code == .requestMismatch else {
-                return try result.get()
-            }
-        }
-        return try await write(named: id) { id throws(HoldfastError) in try await attempt(id, true) }
-    }
-
-    /// Whether the servers support request IDs. etcd would silently ignore them.
-    private func checksRequestIDs() async throws(HoldfastError) -> Bool {
-        do throws(HoldfastError) { return try await knowsTokens() } catch var error {
-            // This call has written nothing, but another one with the ID may have.
-            error.outcome = .unknown
-            throw error
-        }
-    }
-
-    /// Calls `attempt` with each expiry that an earlier write with the ID may have had, until there is no mismatch.
-    private func write<Success>(named id: RequestID, _ attempt: (RequestID) async throws(HoldfastError) -> Success)
-        async throws(HoldfastError) -> Success
-    {
         guard id.hasValidName else {
             throw HoldfastError(.invalidArgument, .notApplied, "a write needs a RequestID with \(RequestID.nameRule)")
         }
-        var failure = HoldfastError(
-            .requestForgotten, .unknown, "request ID \(id) is older than 12 hours: the cluster may have forgotten it")
-        if !id.isTooOld {
-            do throws(HoldfastError) {
-                let response = try await withEachExpiry(of: id, orElse: nil) {
-                    id throws(HoldfastError) -> Success?? in
-                    do throws(HoldfastError) {
-                        return try await attempt(id)
-                    } catch {
-                        failure = error
-                        return error.code == .requestMismatch ? nil : .some(nil)
-                    }
-                }
-                if let response { return response }
-            } catch {
-                // This call has written nothing, but another one with the ID may have.
-                failure = error
-                failure.outcome = .unknown
+        var request = request
+        request.namedID = id.sentText
+        if Self.addsItems { request.fields.append((NewItems.field, "1")) }
+        do throws(HoldfastError) {
+            guard !id.isTooOld else {
+                throw HoldfastError(
+                    .requestForgotten, .unknown,
+                    "request ID \(id) is older than 12 hours: the cluster may have forgotten it")
             }
+            try await requireRequestIDs()
+            return try await performAtRate(request)
+        } catch {
+            throw error.of(id)
         }
-        throw failure.of(id)
     }
 
-    /// Calls `attempt` with each expiry that the ID may have had, until it returns a result.
-    private func withEachExpiry<Success>(
-        of id: RequestID, orElse fallback: Success, _ attempt: (RequestID) async throws(HoldfastError) -> Success?
-    ) async throws(HoldfastError) -> Success {
-        guard id.expiry == nil else { return try await attempt(id) ?? fallback }
-        var (id, tried) = (id, [UInt64]())
-        while true {
-            // Read the time for each attempt: another process may have used the ID just after the candidates changed.
-            let time: TimeResponse = try await read(.operationsTime, TimeRequest())
-            let candidates = NamedRequestExpiry.candidates(atMilliseconds: time.milliseconds)
-            guard tried.count <= candidates.count, let expiry = candidates.first(where: { !tried.contains($0) }) else {
-                return fallback
-            }
-            tried.append(expiry)
-            id.expiry = expiry
-            if let result = try await attempt(id) { return result }
+    @TaskLocal private static var addsItems = false
+
+    /// Sends a write that may add items to queues. A retry generates new IDs for them, so the member must leave those
+    /// out when it compares the contents.
+    func writing<Success: Sendable>(addsItems: Bool, _ write: () async throws(HoldfastError) -> Success)
+        async throws(HoldfastError) -> Success
+    {
+        let result = await Self.$addsItems.withValue(addsItems) { () async -> Result<Success, HoldfastError> in
+            do throws(HoldfastError) { return .success(try await write()) } catch { return .failure(error) }
+        }
+        return try result.get()
+    }
+
+    /// Fails for etcd, which would silently ignore a request ID.
+    private func requireRequestIDs() async throws(HoldfastError) {
+        do throws(HoldfastError) {
+            guard try await !knowsTokens() else { return }
+            throw HoldfastError(.unsupported, .unknown, "etcd does not support request IDs")
+        } catch var error {
+            // This call has written nothing, but another one with the ID may have.
+            error.outcome = .unknown
+            throw error
         }
     }
 }
@@ -216,10 +145,12 @@ extension HoldfastError {
 }
 
 extension RequestID {
-    /// False if the name contains `;expires=`, which a member would parse as the expiry.
-    fileprivate var canOmitExpiry: Bool { expiry == nil && text.utf8.firstRange(of: ";expires=".utf8) == nil }
-
-    fileprivate var textWithExpiry: String { "\(text);expires=\(expiry ?? 0)" }
+    /// The value of `holdfast-request-id`. A member decodes the name, so an escaped semicolon is the same ID, and is not
+    /// parsed as the start of an expiry.
+    fileprivate var sentText: String {
+        let name = text.replacing(";expires=", with: "%3bexpires=")
+        return expiry.map { "\(name);expires=\($0)" } ?? name
+    }
 
     fileprivate var isTooOld: Bool {
         guard let createdAt else { return false }

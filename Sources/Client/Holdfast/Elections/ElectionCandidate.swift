@@ -52,10 +52,6 @@ struct ElectionCandidate {
 }
 
 extension HoldfastError {
-    /// Whether the server does not know the request field `election`. A member of 0.3.0 rejects such a request as
-    /// invalid, because it has no lock name.
-    var lacksElections: Bool { lacksUpdates || code == .invalidArgument }
-
     static func deletedCandidate(_ election: Key) -> HoldfastError {
         HoldfastError(
             .sessionExpired, .notApplied,

@@ -15,7 +15,7 @@ extension HoldfastClient {
             let first = try await read(.locksDescribe, request).places.first
             return first.map { (Leader(value: Value($0.value), token: $0.token), $0.held) }
         } catch {
-            guard error.lacksElections else { throw error }
+            guard error.isFromEtcd else { throw error }
             let first = try await ElectionCandidate.queue(of: election, limit: 1, self).content.first
             return first.map { (Leader(value: $0.value, token: $0.created.number), true) }
         }

@@ -57,6 +57,9 @@ extension HoldfastError {
 
     package var lacksFeatureLevel: Bool { errorClass == .featureLevel }
 
+    /// Whether one of Holdfast's own methods has failed because the server is etcd.
+    package var isFromEtcd: Bool { code == .unsupported && !lacksFeatureLevel }
+
     /// Whether the request has more bytes than the member or gRPC accepts.
     package var isTooLarge: Bool { errorClass == .tooLarge }
 

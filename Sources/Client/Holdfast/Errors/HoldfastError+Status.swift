@@ -11,6 +11,9 @@ extension HoldfastError {
         self.init(code, mayBeApplied ? .unknown : .notApplied, meaning.status.message)
         (current, errorClass, etcdError) = (details?.current, meaning.errorClass, meaning.etcdError)
         takenParts = details?.takenParts ?? []
+        if code == .unsupported, lacksFeatureLevel {
+            message += ". The member runs an older release: upgrade the members before their clients"
+        }
     }
 
     /// Creates the error for the reason of a canceled watch.

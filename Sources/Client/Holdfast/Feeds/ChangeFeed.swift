@@ -161,7 +161,7 @@ public struct ChangeFeed: Sendable {
             build(&operations)
             operations.keepLastWriteOfEachKey()
         }
-        for item in own.items { try item.queue.check(isOf: client) }
+        for queue in own.queues { try queue.check(isOf: client) }
         let (derived, keys) = (client.addingPrefix(to: own.request).success, client.absolute(range))
         var value = FeedPosition(position.number, start: keys.start, end: keys.end)
         (value.events, value.cursor) = (events, cursor)

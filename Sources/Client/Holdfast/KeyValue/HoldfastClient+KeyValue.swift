@@ -78,7 +78,7 @@ extension HoldfastClient {
 
     /// Sets the value of a key that is deleted after a time. The next write of the key replaces the time, or removes it.
     ///
-    /// The key gets a lease of its own, which ends when the key is deleted or replaced. It needs feature level 7; etcd does not support it.
+    /// The key gets a lease of its own, which ends when the key is deleted or replaced. etcd does not support it.
     ///
     /// - Parameter timeToLive: it is raised to the shortest TTL of a lease, which is 2 seconds by default.
     @discardableResult

@@ -106,7 +106,7 @@ final class ReleaseWrites: Sendable {
     /// Nil if there are none.
     func transaction(for client: HoldfastClient) throws(HoldfastError) -> TxnRequest? {
         let transaction = stored.withLock { $0 }
-        for item in transaction.items { try item.queue.check(isOf: client) }
+        for queue in transaction.queues { try queue.check(isOf: client) }
         return transaction.request.success.isEmpty ? nil : transaction.request
     }
 }

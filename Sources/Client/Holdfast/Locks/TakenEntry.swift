@@ -11,7 +11,7 @@ struct TakenEntry: ServiceEntry {
     let ownsLease: Bool
     private(set) var waited: Duration?
 
-    /// Enters the queues. Returns nil if the cluster lacks Take, so that the caller must use the older calls.
+    /// Enters the queues. Returns nil if the caller must use plain keys, as on etcd.
     ///
     /// - Parameter ownsLease: whether the request also grants the lease of the session.
     static func enter(_ wanted: Acquisition, _ session: Session, ownsLease: Bool) async throws(HoldfastError) -> Self? {
@@ -39,7 +39,7 @@ struct TakenEntry: ServiceEntry {
             let isEndless = ownsLease && wanted.patience == .unlimited
             entry = Self(request, try await send(request, wait, session, waitsThroughOutages: isEndless), session)
         } catch {
-            if error.lacksUpdates { return nil }
+            if error.isFromEtcd { return nil }
             await withdraw(request, after: error, session)
             throw error
         }
@@ -224,7 +224,7 @@ protocol ServiceEntry: QueueEntry {
 
 extension ServiceEntry {
     /// The names of the locks, with the client's prefix. Empty for an election.
-    private var names: [String] { place.name.isEmpty ? place.names : [place.name] }
+    private var names: [String] { place.names }
 
     private var descriptions: [DescribeLockRequest] {
         (names.isEmpty ? [""] : names).map { name in
@@ -300,7 +300,7 @@ extension ServiceEntry {
     }
 
     /// The key of an entry in a lock's queue. The client's prefix is not added to it.
-    static func key(ofLock name: String, token: Int64) -> Key {
+    private static func key(ofLock name: String, token: Int64) -> Key {
         Key(Array("\0holdfast/lock/\(name)\0".utf8) + withUnsafeBytes(of: token.bigEndian, Array.init))
     }
 

@@ -56,18 +56,14 @@ extension HoldfastClient {
     ) async throws(HoldfastError) -> ClaimAllOutcome {
         var transaction = Transaction()
         transaction.then(build)
-        for item in transaction.items { try item.queue.check(isOf: self) }
+        for queue in transaction.queues { try queue.check(isOf: self) }
         var request = ChangeClaimsRequest()
         for wanted in requests { request.changes.append(try wanted.change()) }
         do throws(HoldfastError) {
-            guard let id, !transaction.items.isEmpty else {
-                return .granted(try await claim(request, with: transaction.request, id: id))
+            let claims = try await writing(addsItems: !transaction.queues.isEmpty) { () throws(HoldfastError) in
+                try await claim(request, with: transaction.request, id: id)
             }
-            return .granted(
-                try await writeItems(named: id) { id, derivesItems throws(HoldfastError) in
-                    try await claim(
-                        request, with: transaction.request(namingItemsAfter: derivesItems ? id : nil), id: id)
-                })
+            return .granted(claims)
         } catch {
             guard error.code == .taken else { throw error }
             return .taken(requests.indices.filter { error.takenParts.contains($0 + 1) }.map { requests[$0] })

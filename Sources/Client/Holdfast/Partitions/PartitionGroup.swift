@@ -36,7 +36,7 @@ public struct PartitionGroup: Sendable {
     }
 
     /// Returns false, and changes nothing, if the group exists.
-    func create(_ settings: PartitionSettings) async throws(HoldfastError) -> Bool {
+    private func create(_ settings: PartitionSettings) async throws(HoldfastError) -> Bool {
         let record = Key("\0holdfast/partition/\(name)/settings")
         guard let condition = try await client.conditionUnlessExists(record) else { return false }
         var request = ConfigurePartitionsRequest()
@@ -193,50 +193,27 @@ extension PartitionGroup {
     public func configure(
         _ settings: PartitionSettings, replacingThoseOf table: PartitionTable? = nil
     ) async throws(HoldfastError) {
-        guard let table else {
-            return try await update(settings.update) { old throws(HoldfastError) in
-                guard let old else { return settings.message }
-                return try settings.merged(into: PartitionSettings(old)).message
-            }
-        }
-        guard try await !replace(table, by: settings.message) else { return }
-        throw HoldfastError(
-            .failedPrecondition, .notApplied,
-            "the settings of group \(name) have changed since they were read: read them again, and retry"
-        )
-    }
-
-    /// - Parameter merge: computes the same change in the client, for clusters below feature level 7. It gets nil for a
-    ///   new group.
-    package func update(
-        _ update: PartitionUpdateMessage,
-        merge: (PartitionSettingsMessage?) throws(HoldfastError) -> PartitionSettingsMessage
-    ) async throws(HoldfastError) {
-        var request = UpdatePartitionsRequest()
-        (request.group, request.update) = (name, update)
-        do throws(HoldfastError) {
-            _ = try await client.write(.partitionsUpdate, request)
-            return
-        } catch {
-            guard error.lacksUpdates else { throw error }
-        }
-        while true {
-            var known: PartitionTable?
-            do throws(HoldfastError) { known = try await table() } catch { if error.code != .notFound { throw error } }
-            if try await replace(known, by: merge(known?.routes.settings)) { return }
-        }
-    }
-
-    /// Returns false, and changes nothing, if the settings are no longer those of the table. Nil stands for a missing group.
-    private func replace(_ table: PartitionTable?, by settings: PartitionSettingsMessage) async throws(HoldfastError)
-        -> Bool
-    {
-        let key = Key("\0holdfast/partition/\(name)/settings")
-        var (condition, request) = (Transaction(), ConfigurePartitionsRequest())
-        condition.when(table.map { .unchanged(key, since: $0.revision) } ?? .revision(key, equals: Revision(0)))
-        (request.group, request.settings, request.transaction) = (name, settings, condition.request.encoded())
+        guard let table else { return try await update(settings.update) }
+        var condition = Transaction()
+        condition.when(.unchanged(Key("\0holdfast/partition/\(name)/settings"), since: table.revision))
+        var request = ConfigurePartitionsRequest()
+        request.group = name
+        request.settings = settings.message
+        request.transaction = condition.request.encoded()
         let response: PartitionsResponse = try await client.write(.partitionsConfigure, request)
-        return try TxnResponse(attached: response.transaction).succeeded
+        guard try TxnResponse(attached: response.transaction).succeeded else {
+            throw HoldfastError(
+                .failedPrecondition, .notApplied,
+                "the settings of group \(name) have changed since they were read: read them again, and retry"
+            )
+        }
+    }
+
+    package func update(_ update: PartitionUpdateMessage) async throws(HoldfastError) {
+        var request = UpdatePartitionsRequest()
+        request.group = name
+        request.update = update
+        _ = try await client.write(.partitionsUpdate, request)
     }
 
     /// Deletes the group. Fails with ``HoldfastError/Code/taken`` while it has workers.

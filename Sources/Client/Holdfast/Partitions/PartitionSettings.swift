@@ -123,40 +123,6 @@ public struct PartitionSettings: Hashable, Sendable {
         return update
     }
 
-    /// The result of applying ``update`` to the settings of a group.
-    func merged(into old: PartitionSettings) throws(HoldfastError) -> PartitionSettings {
-        var next = old
-        next.partitions = partitions
-        if given.all.contains(.balance), balance == .count { (next.splits, next.round) = (false, nil) }
-        for setting in given.all {
-            switch setting {
-            case .boundaries: next.boundaries = boundaries
-            case .assignor: next.assignor = assignor
-            case .approval: next.approval = approval
-            case .paused: next.isPaused = isPaused
-            case .cordoned: next.cordoned = cordoned
-            case .draining: next.draining = draining
-            case .pins: next.pins = pins
-            case .standbys: next.standbys = standbys
-            case .note: next.note = note
-            case .balance: next.balance = balance
-            case .split: next.splits = splits
-            case .movesMax: next.movesMax = movesMax
-            case .round: next.round = round
-            }
-        }
-        // The balance and the assignor are stored as one setting, so a change of one must not silently replace the
-        // other.
-        let namesAssignor = given.all.contains(.assignor)
-        guard balance == .load ? namesAssignor || old.assignor == .sticky : !namesAssignor || next.balance == .count
-        else {
-            throw HoldfastError(
-                .policyRejected, .notApplied,
-                "a group has either an assignor or a balance by load: assign both settings")
-        }
-        return next
-    }
-
     package var message: PartitionSettingsMessage {
         var message = PartitionSettingsMessage()
         message.partitions = UInt32(clamping: partitions)

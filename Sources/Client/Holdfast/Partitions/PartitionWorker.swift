@@ -152,7 +152,7 @@ struct PartitionWorker {
             if isSame { return release(number, epoch: place.epoch) }
         }
         guard isMine, released[number] != place.epoch else { return }
-        // Cluster members of 0.3.0 return no token.
+        // Only a table that was read for this worker has the token as text.
         let token =
             routes.fence(of: number).flatMap { FencingToken($0) }
             ?? FencingToken("partition", Array("\(group.name)/\(number)".utf8), place.epoch)

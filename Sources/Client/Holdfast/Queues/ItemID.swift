@@ -12,4 +12,9 @@ package enum ItemID {
     package static func make(at time: UInt64 = Clocks.realtime(), _ random: UInt64 = SystemRandom.seed()) -> [UInt8] {
         QueueLayout.id(at: time, random)
     }
+
+    /// Different IDs give different texts, also in an environment variable.
+    static func text(of id: [UInt8]) -> String {
+        (id.contains(0) ? nil : String(validating: id, as: UTF8.self)) ?? FencingToken.escaped(id)
+    }
 }

@@ -1,65 +1,43 @@
-internal import Bytes
 internal import EtcdAPI
 internal import HoldfastAPI
 
 extension WorkQueue {
-    /// Counts the items at one revision. It reads all their keys.
-    ///
-    /// If a compaction passes that revision meanwhile, the rest of a large queue is counted as it is then. Each item still counts once.
+    /// Counts the items. A large queue is counted in pages, each at the revision of its own time. Each item counts once.
     public func status() async throws(HoldfastError) -> QueueStatus {
+        var status = QueueStatus(waiting: 0, taken: 0, failed: 0)
+        var start: [UInt8] = []
+        repeat {
+            let page = try await client.read(.queuesStatus, try pageRequest(from: start))
+            status.waiting += Int(clamping: page.waiting)
+            status.taken += Int(clamping: page.taken)
+            status.failed += Int(clamping: page.failed)
+            status.otherKeys += Int(clamping: page.otherKeys)
+            status.firstOtherKeys += page.firstOtherKeys.prefix(10 - status.firstOtherKeys.count).map(relativeKey)
+            start = page.next
+        } while !start.isEmpty
+        return status
+    }
+
+    /// Returns the first key below `NAME/` that is not an item, if there is one in the first page of the queue, or in
+    /// the first page after its items.
+    package func firstOtherKey() async throws(HoldfastError) -> Key? {
+        for start in [[], ItemID.newRange.end] {
+            let page = try await client.read(.queuesStatus, try pageRequest(from: start))
+            let key = page.firstOtherKeys.map(relativeKey).first { $0.bytes.starts(with: items.bytes) }
+            if key != nil || page.next.isEmpty { return key }
+        }
+        return nil
+    }
+
+    func pageRequest(from start: [UInt8]) throws(HoldfastError) -> QueuePageRequest {
         try checkName()
-        return try await withinPermission { () throws(HoldfastError) in try await count() }
-    }
-
-    private func count() async throws(HoldfastError) -> QueueStatus {
-        let prefixes = [items, taken, failed, failedInPlace]
-        var (status, start, revision) = (QueueStatus(waiting: 0, taken: 0, failed: 0), [UInt8](), Int64(0))
-        while true {
-            let page: Read<[RangeResponse]>
-            do {
-                page = try await read(prefixes.map { request(for: $0, from: start, at: revision) })
-            } catch {
-                guard error.code == .compacted, revision > 0 else { throw error }
-                revision = 0
-                continue
-            }
-            if revision == 0 { revision = page.revision.number }
-            // A page must cover the same IDs under all four prefixes. So it ends at the lowest last ID among the
-            // prefixes that have more.
-            let end = zip(prefixes, page.content).compactMap { prefix, range in
-                range.more
-                    ? range.kvs.last.map { QueueLayout.successor(of: $0.key.dropFirst(prefix.bytes.count)) } : nil
-            }.min { $0.lexicographicallyPrecedes($1) }
-            let keys = zip(prefixes, page.content).map { prefix, range in
-                range.kvs.map(KeyValue.init).filter { found in
-                    end.map(found.key.bytes.dropFirst(prefix.bytes.count).lexicographicallyPrecedes) ?? true
-                }
-            }
-            let ids = zip(prefixes, keys).map { prefix, keys in keys.compactMap { id(of: $0, below: prefix) } }
-            let others = keys[0].filter { isOther($0, below: items) } + keys[2].filter { isOther($0, below: failed) }
-            status.otherKeys += others.count
-            status.firstOtherKeys += others.prefix(10 - status.firstOtherKeys.count).map(\.key)
-            let (all, moved, inPlace) = (ids[0], ids[2], ids[3])
-            // The mark of a deleted item does not count.
-            let busy = Set(ids[1]).intersection(all)
-            status.waiting += all.count - busy.count
-            status.taken += busy.subtracting(inPlace).count
-            status.failed += moved.count + inPlace.count
-            invariant(status.waiting >= 0, "only items that exist count as taken")
-            guard let end else { return status }
-            start = end
-        }
-    }
-
-    private func request(for prefix: Key, from id: [UInt8], at revision: Int64) -> RangeRequest {
-        var request = RangeRequest(key: prefix.bytes + id, rangeEnd: KeyRange.prefix(prefix).end)
-        if prefix == items, let bounds = readableIDs {
-            // Clamp the start to the readable IDs. A page that would begin after them reads their last possible key.
-            let start = min(max(Key(id), Key(bounds.start)), Key(bounds.end.dropLast() + Array("f~".utf8)))
-            (request.key, request.rangeEnd) = (prefix.bytes + start.bytes, prefix.bytes + bounds.end)
-        }
-        request.limit = Int64(client.configuration.instruments.slice(Self.pageKeysMax))
-        (request.revision, request.keysOnly) = (revision, true)
+        var request = QueuePageRequest()
+        request.queue = client.absolute(name).bytes
+        request.ownIDs = hasOwnIDs
+        request.from = start
         return request
     }
+
+    /// The key of a response without the client's prefix.
+    func relativeKey(_ key: [UInt8]) -> Key { Key(Array(key.dropFirst(client.prefix.utf8.count))) }
 }

@@ -32,8 +32,7 @@ extension WorkQueue {
     /// Processes items one after the other, oldest first, until the task is cancelled. It waits through outages.
     ///
     /// An item is complete when `process` returns. If `process` throws, or this program fails, the item is tried again.
-    /// The cluster rejects the writes of `process` once another worker may have the item. On etcd that covers only
-    /// changes of keys without a ``RequestID`` of the application.
+    /// The cluster rejects the writes of `process` once another worker may have the item.
     ///
     /// If the task is cancelled and `process` then throws, the item comes back at once, and the attempt does not count.
     ///
@@ -60,8 +59,6 @@ extension WorkQueue {
         var (losses, hasItem) = (0, false)
         try await client.withRenewedSessions(timeToLive: timeToLive) { session in
             async let _ = session.endAtSetBack()
-            async let _ = removeLeftovers()
-            await lookForOtherKey()
             if hasItem { (losses, hasItem) = (losses + 1, false) }
             if losses > 0, goesOn() {
                 try await client.clock.sleep(for: min(timeToLive / 2, .seconds(1)) * (1 << min(losses - 1, 5)))
@@ -151,59 +148,11 @@ extension WorkQueue {
 
     private func next(in session: Session, _ retries: Retries, isWorker: Bool) async throws -> QueueItem {
         while true {
-            let item =
-                if mayTryService { try await nextFromService(in: session, isWorker: isWorker) } else {
-                    try await nextFromKeys(in: session)
-                }
-            guard let item else { continue }
+            guard let item = try await take(in: session, isWorker: isWorker) else { continue }
             guard item.attempt > max(1, retries.attempts) else { return item }
             try await fail(
                 item, "its worker was lost in attempt \(item.attempt - 1), or allowed more attempts", retries,
                 in: session)
-        }
-    }
-
-    /// Nil if the worker has to look again.
-    private func nextFromKeys(in session: Session) async throws -> QueueItem? {
-        let free = try await freeItems()
-        if let item = try await take(oneOf: free.content, session, leaving: nil) { return item }
-        return try await waitInLine(session, after: free)
-    }
-
-    private func take(oneOf ids: [[UInt8]], _ session: Session, leaving line: WorkerLine?) async throws -> QueueItem? {
-        try await taking { () throws(HoldfastError) in
-            try await QueueItem.take(oneOf: ids, from: self, session, leaving: line)
-        }
-    }
-
-    /// Once `take` has begun it continues after a cancellation, so that the worker knows whether it has used an
-    /// attempt.
-    func taking(_ take: () async throws(HoldfastError) -> QueueItem?) async throws -> QueueItem? {
-        while true {
-            do throws(HoldfastError) {
-                return try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
-                    try await take()
-                }
-            } catch {
-                // The cluster waits for the workers from before a restore or a takeover.
-                guard error.code == .busy, error.outcome == .notApplied else { throw error }
-                try await client.pause(for: .seconds(1))
-            }
-        }
-    }
-
-    /// For a worker that has found no item, or has lost them to others. Nil if it has to look again.
-    private func waitInLine(_ session: Session, after last: Read<[[UInt8]]>) async throws -> QueueItem? {
-        try await WorkerLine.whenFirst(of: self, session) { line in
-            while true {
-                let free = try await freeItems()
-                guard free.content.isEmpty else {
-                    return try await take(oneOf: free.content, session, leaving: line)
-                }
-                try await waitForChange(after: free.revision)
-            }
-        } otherwise: {
-            if last.content.isEmpty { try await waitForChange(after: last.revision) }
         }
     }
 }

@@ -36,26 +36,12 @@ public struct Counter: Sendable {
             if error.code == .exists {
                 (error.code, error.message) = (.failedPrecondition, "\(key) is not a counter: its value is no number")
             }
-            guard error.lacksUpdates, id == nil else { throw error }
-            if error.outcome == .unknown { try await requireNotApplied(error) }
+            guard error.isFromEtcd, id == nil else { throw error }
         }
         return try await addByComparing(amount, within: limits)
     }
 
-    /// Throws unless the rejected addition was certainly not applied. An earlier attempt whose response was lost may
-    /// have reached a member that had finished the upgrade.
-    private func requireNotApplied(_ rejection: HoldfastError) async throws(HoldfastError) {
-        var failure = HoldfastError(.unavailable, .unknown, "the response to an addition was lost during an upgrade")
-        do throws(HoldfastError) {
-            if let request = rejection.request, try await client.outcome(of: request) == .notApplied { return }
-        } catch {
-            failure = error
-        }
-        (failure.outcome, failure.request) = (.unknown, rejection.request)
-        throw failure
-    }
-
-    /// For etcd, and for a cluster below feature level 7.
+    /// For etcd.
     private func addByComparing(_ amount: Int, within limits: ClosedRange<Int>) async throws(HoldfastError) -> Int? {
         var known = try await client.get(key).content
         while true {

@@ -66,6 +66,6 @@ public struct Lease: Hashable, Sendable {
     /// The keys that are deleted with the lease, if they were requested.
     public var keys: [Key] = []
     /// Set by ``HoldfastClient/grantLease(timeToLive:id:)``. Writes with this token succeed only while the lease
-    /// exists: see ``withFencingTokens(_:isolation:_:)``. Nil on etcd, and for members of 0.3.0.
+    /// exists: see ``withFencingTokens(_:isolation:_:)``. Nil on etcd.
     public var token: FencingToken?
 }

@@ -186,8 +186,8 @@ extension Session {
                 response = try await client.write(
                     method, request, within: cleanupTime, grants: FencingContext(), isFinal: true)
             } catch {
-                // A cluster that lacks the method has not applied the first attempt either.
-                if error.lacksUpdates { return }
+                // etcd lacks the method, so it has not applied the first attempt either.
+                if error.isFromEtcd { return }
                 if error.outcome == .unknown { last.withLock { $0 = error.request } }
                 throw error
             }

@@ -99,7 +99,7 @@ public final class Consumer: Sendable {
     /// exactly once for each message.
     ///
     /// `body` works as in ``HoldfastClient/transaction(attempts:isolation:_:)``: it runs again after a conflict. It
-    /// cannot publish, and `--max-txn-ops` limits its reads too. This needs feature level 7.
+    /// cannot publish, and `--max-txn-ops` limits its reads too.
     ///
     /// Commit once after a call of ``next(atMost:)``: a second commit fails, because the first has covered all messages.
     /// If that call has returned none, and all earlier ones are committed, there is no result, and `body` does not run.
@@ -151,7 +151,7 @@ extension Topic {
     ///
     /// The group is a ``PartitionGroup``, so ``PartitionTable/owner(of:)-(Key)`` finds the worker that has the messages
     /// of a key. After a loss, an outage or a reset `work` runs again. If it returns early, its partition waits until
-    /// it moves. This needs feature level 7.
+    /// it moves.
     ///
     /// - Parameters:
     ///   - member: describes this worker. Its name must be unique in the group, and its metadata can have an address.

@@ -4,8 +4,8 @@ internal import HoldfastAPI
 /// How the workers of a consumer group use its partitions: the topic, and how messages are divided. Workers with
 /// different uses would each miss the messages of the others.
 ///
-/// From feature level 7 on, the cluster records the use. Below that level it is stored as the note of a new group. Each
-/// worker also has it as its metadata, because an operator may create the group or change its note.
+/// The cluster records the use. A group that no worker has joined since feature level 7 has it only as its note, or as
+/// the metadata of its workers.
 struct GroupUse {
     static let memberPrefix = "consumer-"
     static let partitionsMax = 1_024

@@ -75,12 +75,11 @@ extension Topic {
     /// Runs `body` for each partition of the group that this process gets.
     ///
     /// - Parameters:
-    ///   - member: with nil the worker is named after its lease, and can also join below feature level 7.
+    ///   - member: with nil the worker is named after its lease.
     ///   - keyName: identifies the function `key`. A worker with another function would skip messages, and is rejected.
-    ///   - division: identifies the function below feature level 7, where it is the suffix of the positions' names.
     package func withShares(
         inGroup group: String, as member: PartitionMember? = nil, partitions: Int, timeToLive: Duration,
-        key: (@Sendable (Message) -> Value)?, keyName: String = "function", division: String = "",
+        key: (@Sendable (Message) -> Value)?, keyName: String = "function",
         _ body: @escaping @Sendable (ConsumerShare) async throws -> Void
     ) async throws {
         var (members, request) = (client.partitions(of: group), JoinConsumersRequest())
@@ -97,47 +96,23 @@ extension Topic {
             do {
                 return try await session.joinOrSucceed(members, as: member ?? PartitionMember(unnamed))
             } catch let error as HoldfastError {
-                guard error.lacksUpdates, member == nil else { throw error.ofJoiningConsumer }
+                throw error.ofJoiningConsumer
             }
-            let use = GroupUse(topic: name, division: division, hasKey: key != nil)
-            try await prepareBelowLevel7(group, partitions: partitions, for: use, status)
-            return try await session.joinOrSucceed(
-                client.partitions(of: group), as: PartitionMember(unnamed, metadata: Value(use.text)))
         } beforeResuming: {
             try await checkCluster(continues: delivered)
         } work: { partition, session in
             let (settings, number) = (partition.settings, partition.number)
             var share = ConsumerShare(
-                topic: self, consumer: "\(group)/\(number)\(settings.consumers?.suffix ?? division)", session: session,
+                topic: self, consumer: "\(group)/\(number)\(settings.consumers?.suffix ?? "")", session: session,
                 token: partition.token, delivered: delivered, partition: partition, backlog: backlog.withLock { $0 })
             share.isOwn = { message in
                 guard !message.isErased else { return false }
                 guard let key = key?(message).bytes else { return message.offset % Int64(partitions) == number }
-                return number
-                    == (settings.consumers == nil ? settings.partition(byOldHashOf: key) : settings.locate(key).base)
+                return number == settings.locate(key).base
             }
             share.mayBeOwn = { key != nil || $0 % Int64(partitions) == number }
             try await share.runAfterEachReset { try await $0.runWaitingIfOvertaken(body) }
         }
-    }
-
-    /// Makes the checks that a cluster makes itself from feature level 7 on, and creates the group.
-    private func prepareBelowLevel7(_ group: String, partitions: Int, for use: GroupUse, _ status: TopicStatus)
-        async throws(HoldfastError)
-    {
-        if let other = status.consumers.keys.sorted().first(where: {
-            Self.division(of: $0, in: group) ?? use.division != use.division
-        }) {
-            throw HoldfastError(
-                .failedPrecondition, .notApplied,
-                "group \(group) has divided topic \(name) in another way, as its position \(other) shows: use the same partitions and key, or another name"
-            )
-        }
-        if status.position(of: group) != nil, !Self.hasGroup(group, in: status) {
-            throw namesakeError(group, of: "consumer")
-        }
-        try Self.checkRoom(for: partitions, of: group, use.division, in: status)
-        try await client.partitions(of: group).require(partitions: partitions, for: use)
     }
 
     /// Stores an initial position. Without one a consumer has no lag, and would skip messages that are deleted
@@ -167,24 +142,6 @@ extension Topic {
         if Self.hasGroup(consumer, in: status) { throw namesakeError(consumer, of: "group") }
         if status.messages == 0 { try await commit(status.nextOffset, of: consumer) }
         return status.messages == 0
-    }
-
-    /// Checks that the topic has room for the positions of all partitions. A group that failed halfway would leave
-    /// positions that keep other consumers out.
-    private static func checkRoom(for partitions: Int, of group: String, _ suffix: String, in status: TopicStatus)
-        throws(HoldfastError)
-    {
-        let (last, limit) = ("\(group)/\(max(partitions, 1) - 1)\(suffix)", GroupUse.partitionsMax)
-        guard last.utf8.count <= 200 else {
-            throw HoldfastError(
-                .invalidArgument, .notApplied, "the name of position \(last) would have more than 200 bytes")
-        }
-        let others = status.listedConsumers.count { division(of: $0.name, in: group) == nil }
-        guard partitions > limit || others + partitions <= limit else {
-            throw HoldfastError(
-                .limit, .notApplied,
-                "topic \(status.name) has room for \(limit - others) more consumers, and each partition is one")
-        }
     }
 
     private static func hasGroup(_ group: String, in status: TopicStatus) -> Bool {
@@ -234,35 +191,10 @@ extension Topic {
 }
 
 extension HoldfastError {
-    /// Converts the rejection of a joining worker to the error code that it has below feature level 7.
+    /// Converts the rejection of a joining worker to the error code that the library documents.
     fileprivate var ofJoiningConsumer: HoldfastError {
         guard code == .exists || code == .policyRejected else { return self }
         let reason = String(codeAndMessage.dropFirst("\(code): ".count))
         return HoldfastError(code == .exists ? .failedPrecondition : .invalidArgument, outcome, reason)
-    }
-}
-
-extension PartitionGroup {
-    /// Creates the group unless it exists. An existing one keeps its settings.
-    fileprivate func require(partitions: Int, for use: GroupUse) async throws(HoldfastError) {
-        guard partitions <= GroupUse.partitionsMax else {
-            throw HoldfastError(
-                .invalidArgument, .notApplied, "a consumer group has at most 1,024 partitions, not \(partitions)")
-        }
-        var wanted = PartitionSettings(partitions: partitions)
-        // Record the use in the note, because workers that start together find no positions yet.
-        wanted.note = use.text
-        guard try await !create(wanted) else { return }
-        let table = try await table()
-        guard table.count == partitions else {
-            throw HoldfastError(
-                .failedPrecondition, .notApplied,
-                "consumer group \(name) has \(table.count) partitions, not \(partitions)")
-        }
-        guard let other = use.other(in: table) else { return }
-        throw HoldfastError(
-            .failedPrecondition, .notApplied,
-            "\(name) is the \(other): use another name for topic \(use.topic) with these partitions and this key. "
-                + "If the group is no longer used, `holdfast partition remove` deletes it")
     }
 }

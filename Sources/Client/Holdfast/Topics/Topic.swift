@@ -48,42 +48,18 @@ public struct Topic: Sendable {
 
     /// Changes the limits that are given, and returns all limits that the topic has then.
     package func update(_ limits: Retention) async throws(HoldfastError) -> Retention {
-        var (request, values) = (UpdateTopicRequest(), try configuring(limits))
+        let values = try configuring(limits)
+        var request = UpdateTopicRequest()
         (request.topic, request.messages) = (name, values.messages)
         (request.bytes, request.milliseconds) = (values.bytes, values.milliseconds)
         request.clear = [
             ("messages", limits.messages == 0), ("bytes", limits.bytes == 0), ("milliseconds", limits.age == .zero),
         ].filter(\.1).map(\.0)
-        do throws(HoldfastError) {
-            let response = try await client.write(.topicsUpdate, request)
-            (values.messages, values.bytes) = (response.messages, response.bytes)
-            values.milliseconds = response.milliseconds
-        } catch {
-            guard error.lacksUpdates else { throw error }
-            values = try await replaceRetention(merging: limits)
-        }
+        let response = try await client.write(.topicsUpdate, request)
         return Retention(
-            messages: values.messages == 0 ? nil : Int(clamping: values.messages),
-            bytes: values.bytes == 0 ? nil : Int(clamping: values.bytes),
-            age: values.milliseconds == 0 ? nil : .milliseconds(Int64(clamping: values.milliseconds)))
-    }
-
-    /// Below feature level 7 the client merges the limits itself, and writes them unless another client has changed
-    /// them meanwhile.
-    private func replaceRetention(merging limits: Retention) async throws(HoldfastError) -> ConfigureTopicRequest {
-        while true {
-            let record = try await client.withoutPrefix.get(recordKey).content
-            // The registry journal has limits even without a stored record.
-            let old = record == nil && name != "$audit" ? Retention() : try await status().retention
-            var request = try configuring(
-                Retention(
-                    messages: limits.messages ?? old.messages, bytes: limits.bytes ?? old.bytes,
-                    age: limits.age ?? old.age))
-            request.transaction = Self.condition(recordKey, isStill: record)
-            if try TxnResponse(attached: await client.write(.topicsConfigure, request).transaction).succeeded {
-                return request
-            }
-        }
+            messages: response.messages == 0 ? nil : Int(clamping: response.messages),
+            bytes: response.bytes == 0 ? nil : Int(clamping: response.bytes),
+            age: response.milliseconds == 0 ? nil : .milliseconds(Int64(clamping: response.milliseconds)))
     }
 
     func reading(_ cursor: ReaderCursor) -> Topic { Topic(name: name, client: client.reading(cursor)) }
@@ -180,7 +156,7 @@ public struct Topic: Sendable {
         } while try !TxnResponse(attached: await client.write(.topicsCommit, request).transaction).succeeded
     }
 
-    /// Erases a message, also from the history and from new backups. It needs the role root, and feature level 7.
+    /// Erases a message, also from the history and from new backups. It needs the role root.
     ///
     /// No offset changes: subscribers get the message with ``Message/isErased``, and consumers and relays skip it.
     public func erase(at offset: Int64) async throws(HoldfastError) {

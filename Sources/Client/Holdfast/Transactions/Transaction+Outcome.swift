@@ -41,11 +41,11 @@ extension HoldfastClient {
     ) async throws(HoldfastError) -> Transaction.Outcome {
         var transaction = Transaction()
         build(&transaction)
-        for item in transaction.items { try item.queue.check(isOf: self) }
+        for queue in transaction.queues { try queue.check(isOf: self) }
         let response: TxnResponse =
-            if let id, !transaction.items.isEmpty {
-                try await writeItems(named: id) { id, derivesItems throws(HoldfastError) in
-                    try await write(.kvTxn, transaction.request(namingItemsAfter: derivesItems ? id : nil), id: id)
+            if let id, !transaction.queues.isEmpty {
+                try await writing(addsItems: true) { () throws(HoldfastError) in
+                    try await write(.kvTxn, transaction.request, id: id)
                 }
             } else {
                 try await write(.kvTxn, transaction.request, id: id)

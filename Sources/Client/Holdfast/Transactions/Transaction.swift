@@ -11,8 +11,8 @@ internal import EtcdAPI
 /// ```
 public struct Transaction: Sendable {
     var request = TxnRequest()
-    /// The items that it adds to queues.
-    var items: [(queue: WorkQueue, key: Key)] = []
+    /// The queue of each item that it adds.
+    var queues: [WorkQueue] = []
 
     /// Adds conditions. All of them must be true for ``then(_:)`` to be executed.
     public mutating func when(_ conditions: Condition...) { request.compares += conditions.flatMap(\.compares) }
@@ -32,7 +32,7 @@ public struct Transaction: Sendable {
     private mutating func requests(of build: (inout Operations) -> Void) -> [RequestOp] {
         var operations = Operations()
         build(&operations)
-        items += operations.items
+        queues += operations.queues
         return operations.requests
     }
 }
@@ -41,7 +41,7 @@ extension Transaction {
     /// The operations of a transaction, in the order in which they are executed. A key cannot be put twice, or both put and deleted.
     public struct Operations: Sendable {
         var requests: [RequestOp] = []
-        var items: [(queue: WorkQueue, key: Key)] = []
+        var queues: [WorkQueue] = []
 
         public mutating func put(_ key: Key, _ value: Value, lease: LeaseID? = nil) {
             let put = PutRequest(key: key.bytes, value: value.bytes, lease: lease?.number ?? 0)

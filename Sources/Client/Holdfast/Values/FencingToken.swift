@@ -12,7 +12,7 @@ public struct FencingToken: Hashable, Sendable, CustomStringConvertible {
 
     init(resource: String, _ number: Int64) { (self.resource, self.number) = (resource, number) }
 
-    /// For a server that returns no tokens as text: etcd, and members of 0.3.0.
+    /// For a token that no response has as text, as on etcd.
     package init(_ kind: String, _ name: [UInt8], _ number: Int64) {
         self.number = number
         let text = Self.escaped(name)

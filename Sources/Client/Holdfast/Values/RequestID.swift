@@ -11,7 +11,7 @@ public struct RequestID: Hashable, Sendable, CustomStringConvertible {
     let text: String
     /// When the ID was first used, in seconds since 1970.
     var createdAt: Int64?
-    /// In milliseconds of cluster time. Only a cluster below feature level 7 needs one.
+    /// In milliseconds of cluster time. Only an ID that another program has printed has one.
     var expiry: UInt64?
 
     init(text: String) { self.text = text }

@@ -179,7 +179,7 @@ struct ClusterSurvey {
     }
 }
 
-// MARK: etcd, and Holdfast 0.3.0
+// MARK: Without an overview, as on etcd
 
 extension ClusterSurvey {
     /// What a member would have computed, from the status of each member.

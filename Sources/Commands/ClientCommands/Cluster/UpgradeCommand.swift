@@ -42,7 +42,7 @@ struct UpgradeCommand: ClientCommand {
             response = try await ask(context)
         } catch let error as HoldfastError where error.code == .unsupported {
             throw CommandError(
-                "the server at these endpoints has no feature levels: it is etcd, or older than 0.3.0. Nothing was changed."
+                "the server at these endpoints has no feature levels: it is etcd, or needs an upgrade to this release. Nothing was changed."
             )
         } catch let error as HoldfastError where finishes {
             let isCertain = [.failedPrecondition, .permissionDenied, .staleToken].contains(error.code)

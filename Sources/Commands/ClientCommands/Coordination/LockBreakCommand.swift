@@ -70,18 +70,17 @@ struct LockBreakCommand: ClientCommand {
 
     /// Nil if the holder has gone. Its token protects a lease that has released the lock since, and is used for other work.
     private func breakLease(of holder: QueueEntry, _ client: HoldfastClient) async throws -> BrokenLease? {
-        // Members of 0.3.0 list no text.
-        let token =
-            FencingToken(holder.listed.fence)
-            ?? FencingToken(holder.isEtcd ? "lock" : "held", Array(name.utf8), holder.listed.token)
+        let tokens = holder.listed.broken ? [] : [holder.listed.fence].compactMap { FencingToken($0) }
         do {
-            return try await withFencingTokens(holder.listed.broken ? [] : [token]) {
+            return try await withFencingTokens(tokens) {
                 try await client.breakLease(holder.lease)
             }
         } catch let error as HoldfastError where error.code == .staleToken || error.code == .notFound {
             // The error may be about a token in HOLDFAST_FENCE, and not about the holder's. So check whether the holder is still there.
             let entries = try await client.locks(named: name).queues.flatMap(\.entries)
-            guard !entries.contains(where: { $0.listed.token == token.number && $0.listed.held }) else { throw error }
+            guard !entries.contains(where: { $0.listed.token == holder.listed.token && $0.listed.held }) else {
+                throw error
+            }
             return nil
         }
     }

@@ -53,13 +53,6 @@ struct LockClearCommand: ClientCommand {
     private func clearElection(_ client: HoldfastClient) async throws(HoldfastError) {
         var request = KeepLockRequest()
         request.election = Array(name.utf8)
-        do throws(HoldfastError) {
-            _ = try await client.change(.locksKeep, request)
-        } catch {
-            guard error.lacksUpdates || error.kind == .invalid else { throw error }
-            // Below feature level 7 the delay is that of a second lock.
-            (request.name, request.election) = (client.lockName(ofElection: Key(name)), [])
-            _ = try await client.change(.locksKeep, request)
-        }
+        _ = try await client.change(.locksKeep, request)
     }
 }

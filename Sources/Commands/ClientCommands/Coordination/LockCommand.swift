@@ -43,7 +43,7 @@ struct LockCommand: SupervisingCommand {
             Without a program, the command prints the token and holds the lock until Ctrl-C. Every word after the name of the program belongs to the program.
 
             The exit code is the program's. It is 75 if others held the lock until the end of --wait, and 1 if the cluster did not respond or the program had to be stopped.
-            `etcdctl lock NAME` takes the same lock; below feature level 7 that needs --etcd.
+            `etcdctl lock NAME` takes the same lock.
             """,
         flags: [
             isShared, permits, others, SupervisedProgram.timeToLiveFlag, SupervisedProgram.graceFlag,

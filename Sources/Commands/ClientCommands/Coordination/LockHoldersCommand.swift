@@ -82,24 +82,20 @@ struct NameDelays {
     let election: Part
 
     init(_ name: String, _ client: HoldfastClient) async throws {
-        func describe(name: String = "", election: [UInt8] = []) async throws -> Part? {
+        func describe(name: String = "", election: [UInt8] = []) async throws -> Part {
             var request = DescribeLockRequest()
             (request.name, request.election, request.limit) = (name, election, 1)
             do throws(HoldfastError) {
                 let state = try await client.ask(.locksDescribe, request)
                 return Part(milliseconds: state.delayedMilliseconds, hasEntries: !state.places.isEmpty)
             } catch {
-                guard error.kind != .invalid, !error.lacksUpdates else { return nil }
+                // etcd has no delays, and neither has a name that is valid for only one of the two.
+                guard error.kind != .invalid else { return Part() }
                 guard error.kind == .permissionDenied else { throw error }
                 return Part(denial: error)
             }
         }
-        lock = try await describe(name: name) ?? Part()
-        if let found = try await describe(election: Array(name.utf8)) {
-            election = found
-        } else {
-            // In 0.3.0 the delay of an election is that of a second lock.
-            election = try await describe(name: client.lockName(ofElection: Key(name))) ?? Part()
-        }
+        lock = try await describe(name: name)
+        election = try await describe(election: Array(name.utf8))
     }
 }

@@ -11,17 +11,11 @@ struct LockListCommand: ClientCommand {
     /// Reads all pages, and joins them.
     private func listing(_ client: HoldfastClient) async throws -> LockListing {
         var all = LockListing()
-        // In 0.3.0 the lock delay of an election belongs to a lock with another name.
-        let ofElections = client.lockName(ofElection: Key(prefix))
-        for prefix in ofElections.hasPrefix(prefix) ? [prefix] : [prefix, ofElections] {
-            try await client.inspectAll(.inspectLocks, beginningWith: prefix) { (page: LockListing) in
-                all.locks += page.locks.filter { prefix == self.prefix || $0.delayedMilliseconds > 0 }
-                all.deadlocks += page.deadlocks.filter { !all.deadlocks.contains($0) }
-                (all.incomplete, all.recoveryMilliseconds) = (
-                    all.incomplete || page.incomplete, page.recoveryMilliseconds
-                )
-                return page.next
-            }
+        try await client.inspectAll(.inspectLocks, beginningWith: prefix) { (page: LockListing) in
+            all.locks += page.locks
+            all.deadlocks += page.deadlocks.filter { !all.deadlocks.contains($0) }
+            all.recoveryMilliseconds = page.recoveryMilliseconds
+            return page.next
         }
         return all
     }
@@ -50,7 +44,7 @@ struct LockListCommand: ClientCommand {
             ])
         }
         var lines =
-            locks.isEmpty && !listing.incomplete
+            locks.isEmpty
             ? Lines("no lock is held" + (context.options.user == nil ? "" : " that this user may read")) : table.lines
         for note in listing.obstacles {
             if context.options.format == .table { context.note(note) } else { lines.add("\(note)") }
@@ -62,11 +56,6 @@ struct LockListCommand: ClientCommand {
                 "deadlocks": listing.deadlocks.isEmpty ? nil : .array(listing.deadlocks.map { .text($0) }),
                 "recovery_ms": listing.recoveryMilliseconds > 0 ? .unsigned(listing.recoveryMilliseconds) : nil,
             ]), table: table)
-        guard !listing.incomplete else {
-            throw CommandError(
-                "the list is incomplete: there are too many leases to find all locks of etcd's API. Use --who NAME for each of those"
-            )
-        }
         return .done
     }
 

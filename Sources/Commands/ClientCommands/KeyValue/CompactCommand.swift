@@ -45,7 +45,7 @@ struct CompactCommand: ResponseCommand {
         } else {
             response = try await context.withClient { try await $0.change(.kvCompact, request) }
             if request.physical, context.dialect == .holdfast {
-                context.note("Only old revisions were deleted: erasing needs Holdfast at feature level 7.")
+                context.note("Only old revisions were deleted: erasing needs a Holdfast cluster.")
             }
         }
         let text = "compacted revision \(request.revision)"
@@ -62,7 +62,7 @@ struct CompactCommand: ResponseCommand {
         var (erasure, status) = (EraseRequest(), ErasureStatus())
         (erasure.revision, erasure.audit) = (request.revision, erasesAudit)
         do throws(HoldfastError) { status = try await client.change(.erasureErase, erasure) } catch {
-            guard error.lacksUpdates, !erasesAudit else { throw error }
+            guard error.isFromEtcd, !erasesAudit else { throw error }
             return nil
         }
         let feeds: [FeedStatus]

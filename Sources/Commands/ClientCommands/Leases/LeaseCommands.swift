@@ -105,7 +105,7 @@ struct LeaseRevokeCommand: ResponseCommand {
             do throws(HoldfastError) {
                 return try await client.breakLease(lease)
             } catch {
-                guard error.lacksUpdates else { throw error }
+                guard error.isFromEtcd else { throw error }
                 return try await client.endLease(lease)
             }
         }

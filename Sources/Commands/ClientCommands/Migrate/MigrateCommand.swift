@@ -117,7 +117,7 @@ extension ClusterFailure {
         case .unusable(let text): return text
         case .source(let error): return "etcd: \(ErrorText(error, changesData: false))"
         case .target(let error):
-            if error.code == .unsupported { return "--to is etcd, or needs an upgrade to Holdfast 0.3.0" }
+            if error.code == .unsupported { return "--to is etcd, or needs an upgrade to this release" }
             let remedy = error.isTooLarge ? "\nGive it the --max-request-bytes that etcd has." : ""
             return "the new cluster: \(ErrorText(error, changesData: false))\(remedy)"
         }

@@ -1,7 +1,6 @@
 internal import Coordination
 internal import Holdfast
 internal import HoldfastAPI
-internal import Protobuf
 
 /// `partition configure`: creates a group or changes its settings.
 struct PartitionConfigureCommand: ClientCommand {
@@ -110,21 +109,7 @@ struct PartitionConfigureCommand: ClientCommand {
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {
-        try await ChangeCommand("OK") { try await $0.partitions(of: group).update(update, merge: merged) }.run(
-            in: context)
-    }
-
-    /// Applies the rules of the state machine, for a cluster that does not have them yet.
-    private func merged(into old: PartitionSettingsMessage?) throws(HoldfastError) -> PartitionSettingsMessage {
-        do {
-            let stored = old.flatMap { Coordination.PartitionSettings($0.encoded()) }
-            guard let update = PartitionUpdate(update.encoded()) else {
-                throw RegistryError(.policyRejected, Coordination.PartitionSettings.requirements)
-            }
-            return try PartitionSettingsMessage(decoding: update.applied(to: stored).encoded, limits: .response)
-        } catch {
-            throw HoldfastError(.invalidArgument, .notApplied, (error as? RegistryError)?.reason ?? "\(error)")
-        }
+        try await ChangeCommand("OK") { try await $0.partitions(of: group).update(update) }.run(in: context)
     }
 }
 

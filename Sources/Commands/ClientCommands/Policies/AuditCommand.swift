@@ -71,20 +71,15 @@ struct AuditCommand: ClientCommand {
             let outer = known.ranges.filter { !$0.disabled && $0.prefix != prefix && prefix.starts(with: $0.prefix) }
                 .max { $0.prefix.count < $1.prefix.count }
             let old = known.ranges.first { $0.prefix == prefix }
-            // Below feature level 7 a member takes nothing from the outer range.
-            if !range.disabled, let old = old ?? outer {
-                if range.milliseconds == 0 { range.milliseconds = old.milliseconds }
-                if range.bytes == 0 { range.bytes = old.bytes }
-                if !namesValues { range.values = old.values }
-            }
             _ = try await client.change(.auditConfigure, range)
             guard range.disabled else {
                 let change = old?.disabled == true ? " again" : ""
                 let age = DurationText.write(.milliseconds(range.milliseconds))
                 let loss =
-                    range.bytes < old?.usedBytes ?? 0
+                    range.bytes > 0 && range.bytes < old?.usedBytes ?? 0
                     ? "; the oldest values or records are deleted to fit the size"
-                    : range.milliseconds < old?.milliseconds ?? 0 ? "; records older than \(age) are deleted" : ""
+                    : range.milliseconds > 0 && range.milliseconds < old?.milliseconds ?? 0
+                        ? "; records older than \(age) are deleted" : ""
                 return "writes to \(Escapes.quoted(prefix)) are recorded\(change)\(loss)"
             }
             let inner = known.ranges.filter { !$0.disabled && $0.prefix != prefix && $0.prefix.starts(with: prefix) }

@@ -84,24 +84,15 @@ enum QuotaCommands {
 
     /// - Parameter limits: in the order of their flags; nil for those that do not change.
     private static func update(_ subject: TenantQuota, _ limits: [UInt64?], _ client: HoldfastClient) async throws {
-        func merged(into old: TenantQuota) -> TenantQuota {
-            var quota = subject
-            (quota.keys, quota.bytes) = (limits[0] ?? old.keys, limits[1] ?? old.bytes)
-            (quota.writesPerSecond, quota.watchers) = (limits[2] ?? old.writesPerSecond, limits[3] ?? old.watchers)
-            return quota
-        }
+        var quota = subject
+        quota.keys = limits[0] ?? 0
+        quota.bytes = limits[1] ?? 0
+        quota.writesPerSecond = limits[2] ?? 0
+        quota.watchers = limits[3] ?? 0
         var request = UpdateQuotaRequest()
-        request.quota = merged(into: subject)
+        request.quota = quota
         request.clear = zip(["keys", "bytes", "writes_per_second", "watchers"], limits).filter { $1 == 0 }.map(\.0)
-        do throws(HoldfastError) {
-            _ = try await client.change(.quotasUpdate, request)
-        } catch {
-            guard error.lacksUpdates else { throw error }
-            let old = try await client.ask(.quotasList, PolicyListRequest()).quotas.first {
-                $0.prefix == subject.prefix && $0.user.utf8.elementsEqual(subject.user.utf8)
-            }
-            _ = try await client.change(.quotasSet, merged(into: old ?? subject))
-        }
+        _ = try await client.change(.quotasUpdate, request)
     }
 
     private static func change(

@@ -9,9 +9,6 @@ struct ErrorText: CustomStringConvertible {
     init(_ error: HoldfastError, changesData: Bool) {
         var text = error.codeAndMessage
         if let role = error.clusterRole { text += " (at \(role))" }
-        if error.code == .unsupported, error.lacksFeatureLevel {
-            text += "\nThe member runs an older release: upgrade it, or ask another member."
-        }
         if let revision = error.restartAt, !error.isOfOtherHistory {
             text += "\nThe oldest revision that is kept is \(revision)."
         }

@@ -149,8 +149,8 @@ extension HoldfastClient {
         do throws(HoldfastError) {
             _ = try await changeRepeatably(.certificatesAccept, certificate.message)
         } catch {
-            // These errors do no harm: an older cluster, or one without this user, needs no acceptance.
-            guard error.errorClass == .featureLevel || error.etcdError == .userNotFound else { throw error }
+            // A cluster without this user needs no acceptance.
+            guard error.etcdError == .userNotFound else { throw error }
         }
     }
 }

@@ -68,7 +68,7 @@ struct BackupSource {
 
     /// Throws if the member's data must not be saved, or if it does not respond.
     ///
-    /// Members of etcd and of 0.3.0 send any state that they have, so the command checks for itself.
+    /// Members of etcd send any state that they have, so the command checks for itself.
     ///
     /// - Parameter time: how long the member has for its proof.
     func probe(

@@ -175,7 +175,7 @@ package struct SnapshotSaveCommand: ClientCommand {
         throw failure
     }
 
-    /// A member that encrypts its own backups gets no plain one by default. etcd and release 0.3.0 name no keys.
+    /// A member that encrypts its own backups gets no plain one by default. etcd names no keys.
     private func recipients(of client: HoldfastClient) async throws -> [AgeRecipient] {
         if let recipients { return recipients }
         var keys: [String] = []

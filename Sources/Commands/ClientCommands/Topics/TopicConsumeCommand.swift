@@ -98,8 +98,7 @@ struct TopicConsumeCommand: SupervisingCommand {
             if let key { keyOfMessage = { Value(key.bytes(in: $0.value.bytes)) } }
             try await topic.withShares(
                 inGroup: consumer, as: member, partitions: partitions, timeToLive: program.timeToLive,
-                key: keyOfMessage, keyName: key?.description ?? "",
-                division: "-of-\(partitions)" + (key.map { "-by-\($0)" } ?? "")
+                key: keyOfMessage, keyName: key?.description ?? ""
             ) { share in
                 guard try context.launcher != nil || slots.take() else { throw slots.shortage(partitions: partitions) }
                 defer { if context.launcher == nil { slots.release() } }

@@ -58,8 +58,6 @@ struct UniqueConfigureCommand: CheckingCommand {
     let namespace: String
     let isRehearsal: Bool
     private var request = UpdateNamespaceRequest()
-    /// The same change, for a cluster below feature level 7.
-    private let change: @Sendable (inout NamePolicy) -> Void
 
     var changesData: Bool { !isRehearsal }
 
@@ -76,24 +74,19 @@ struct UniqueConfigureCommand: CheckingCommand {
         if let word = reserved?.first(where: unreserved.contains) {
             throw line.problem("\(UsageError.quoted(word)) is both in --reserved and in --unreserve")
         }
-        change = { policy in
-            policy.steps = steps ?? policy.steps
-            policy.allowed = allowed ?? policy.allowed
-            policy.bytesMin = least ?? policy.bytesMin
-            policy.bytesMax = most ?? policy.bytesMax
-            var seen = Set(unreserved.map { Array($0.utf8) })
-            let words = reserved == [] ? [] : policy.reserved + (reserved ?? [])
-            policy.reserved = words.filter { seen.insert(Array($0.utf8)).inserted }
-            if let all { policy.claimsMax = all == 0 ? nil : all }
-            if let own { policy.claimsPerOwnerMax = own == 0 ? nil : own }
-            policy.quarantine = quarantine ?? policy.quarantine
-            policy.hidesOwners = isHiding ?? policy.hidesOwners
-            policy.ownersAreUsers = areUsers ?? policy.ownersAreUsers
-            policy.indexesOwners = isIndexing ?? policy.indexesOwners
-        }
         var given = NamePolicy()
-        given.bytesMin = 0
-        change(&given)
+        given.steps = steps ?? given.steps
+        given.allowed = allowed ?? given.allowed
+        given.bytesMin = least ?? 0
+        given.bytesMax = most ?? given.bytesMax
+        var seen = Set<[UInt8]>()
+        given.reserved = (reserved ?? []).filter { seen.insert(Array($0.utf8)).inserted }
+        given.claimsMax = all == 0 ? nil : all
+        given.claimsPerOwnerMax = own == 0 ? nil : own
+        given.quarantine = quarantine ?? given.quarantine
+        given.hidesOwners = isHiding == true
+        given.ownersAreUsers = areUsers == true
+        given.indexesOwners = isIndexing == true
         (request.namespace, request.dryRun) = (given.message(namespace, version: 0), isRehearsal)
         request.unreserve = unreserved
         let cleared: KeyValuePairs<String, Bool> = [
@@ -112,42 +105,7 @@ struct UniqueConfigureCommand: CheckingCommand {
         if let known, Set(known.policy.steps) != Set(steps) {
             context.showProgress("comparing \(known.claims) names by the new rules")
         }
-        do throws(HoldfastError) {
-            return try await names.update(request, known: known)
-        } catch {
-            guard error.lacksUpdates else { throw error }
-            return try await replace(in: names)
-        }
-    }
-
-    /// A policy replaces only the version that was read, so a concurrent change is never undone: this one is then made on top of it.
-    private func replace(in names: UniqueNames) async throws -> NamePolicyEffect {
-        var known = try await names.definition()
-        while true {
-            var policy = known?.policy ?? NamePolicy()
-            if let word = request.unreserve.first(where: { word in
-                !policy.reserved.contains { $0.utf8.elementsEqual(word.utf8) }
-            }) {
-                throw CommandError("\(UsageError.quoted(word)) is not among the reserved words\nNothing was changed.")
-            }
-            change(&policy)
-            // A member of 0.3.0 does not add this step, and would remove it if a newer one has.
-            if Self.keepsCaseOfAddresses(policy), known.map({ Self.keepsCaseOfAddresses($0.policy) }) != true {
-                policy.steps.append("ascii-lowercase")
-            }
-            do throws(HoldfastError) {
-                return try await names.define(policy, replacing: known?.version ?? 0, isRehearsal: isRehearsal)
-            } catch {
-                guard [.stalePolicy, .exists].contains(error.code), let current = try await names.definition(),
-                    current.version != known?.version
-                else { throw error }
-                known = current
-            }
-        }
-    }
-
-    private static func keepsCaseOfAddresses(_ policy: NamePolicy) -> Bool {
-        policy.steps.contains("email") && Set(policy.steps).isDisjoint(with: ["ascii-lowercase", "unicode"])
+        return try await names.update(request, known: known)
     }
 
     func run(in context: CommandContext) async throws -> ExitCode {

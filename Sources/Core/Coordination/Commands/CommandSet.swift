@@ -22,6 +22,11 @@ public struct CommandSet: Hashable, Sendable {
         level: Command.featureLevel, newestLevel: Command.featureLevel, levelRaisedAtOnce: floor,
         levelOfNewCluster: Command.featureLevel, countsLeasesAsNewest: false)
 
+    /// The release after this one, for upgrade tests. It has a higher level, which waits for the operator, but no new commands.
+    public static let next = CommandSet(
+        level: Command.featureLevel + 1, newestLevel: Command.featureLevel + 1, levelRaisedAtOnce: floor,
+        levelOfNewCluster: Command.featureLevel + 1, countsLeasesAsNewest: false)
+
     /// Two consecutive releases for upgrade tests with commands that clients already send: as if the newer one had introduced those about leases.
     /// The older one stops at them.
     public static let olderInRehearsal = inRehearsal(level: Command.featureLevel)

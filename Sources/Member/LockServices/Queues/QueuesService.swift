@@ -129,7 +129,7 @@ package final class QueuesService: Service {
             }
         }
         let ids = Array(candidates.prefix { !queue.hasRecordsOfEarlierItem($0) })
-        try take(ids, from: queue, request, call, otherKey: search.otherKey)
+        try take(ids, from: queue, request, call, otherKey: search.otherKey ?? queue.keyBesideItems)
     }
 
     private func take(

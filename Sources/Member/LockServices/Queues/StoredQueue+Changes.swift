@@ -136,7 +136,11 @@ extension StoredQueue {
         let marks = leftovers.marks.map { id in
             Transaction(comparisons: [unchanged(.taken, id)], success: delete(id, in: .taken))
         }
-        return Transaction(success: (counts + marks).map { .transaction($0) })
+        let failures = leftovers.failures.map { id in
+            let comparisons = [unchanged(.failedInPlace, id), compare(.items, id, .equal, .version(0))]
+            return Transaction(comparisons: comparisons, success: delete(id, in: .failedInPlace, .taken))
+        }
+        return Transaction(success: (counts + marks + failures).map { .transaction($0) })
     }
 
     // MARK: Failed items

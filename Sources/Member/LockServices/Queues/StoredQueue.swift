@@ -161,8 +161,10 @@ struct StoredQueue {
         var counts: [[UInt8]] = []
         /// The IDs of marks without a lease. `make-mirror` copies no leases, so those items would never come back.
         var marks: [[UInt8]] = []
+        /// The IDs of items that have failed in place, and were then deleted by hand.
+        var failures: [[UInt8]] = []
 
-        var isEmpty: Bool { counts.isEmpty && marks.isEmpty }
+        var isEmpty: Bool { counts.isEmpty && marks.isEmpty && failures.isEmpty }
     }
 
     /// The leftover counts before the oldest free item, or all if no item is free.
@@ -185,12 +187,16 @@ struct StoredQueue {
 
     /// One page of all leftovers, and where the next one begins.
     func leftovers(from start: [UInt8], withMarks: Bool) -> (found: Leftovers, next: [UInt8]?) {
-        let page = pages([.attempts, .taken], from: start, limit: 16 * Leftovers.countMax)
+        let page = pages([.attempts, .taken, .failedInPlace], from: start, limit: 16 * Leftovers.countMax)
         let counts = page.ids[0].filter(isLeftoverCount)
         let marks = withMarks ? page.ids[1].filter(isLeftoverMark) : []
-        let next = Set(counts + marks).sorted(by: KeyRange.precedes).dropFirst(Leftovers.countMax).first ?? page.next
-        let part = ItemIDs(end: next)
-        return (Leftovers(counts: counts.filter(part.contains), marks: marks.filter(part.contains)), next)
+        let failures = page.ids[2].filter { isReadable($0) && header(.items, $0) == nil }
+        let all = Set(counts + marks + failures).sorted(by: KeyRange.precedes)
+        let part = ItemIDs(end: all.dropFirst(Leftovers.countMax).first ?? page.next)
+        let found = Leftovers(
+            counts: counts.filter(part.contains), marks: marks.filter(part.contains),
+            failures: failures.filter(part.contains))
+        return (found, part.end)
     }
 
     private func hasSpareCounts(_ ids: ItemIDs) -> Bool {

@@ -37,6 +37,7 @@ extension ServiceHost {
     /// Adds the user while authentication is enabled, and the origin if the audit log may need that.
     package func attribute(_ envelope: inout CommandEnvelope, to call: Call) throws(RequestError) {
         if isAuthEnabled { envelope.principal = try principal(of: call) ?? Principal(UserName(""), at: .none) }
+        if node.isBelowFloor { envelope.principal?.certificateKey = 0 }
         addOrigin(to: &envelope, of: call)
     }
 
@@ -58,7 +59,7 @@ extension ServiceHost {
         case .policy(.audit), .policy(.reclaim(.clear(.audit, _))): true
         case .auth, .policy(.quota), .policy(.updateQuota), .policy(.memberRequest),
             .policy(.reclaim(.clear(.tokens, _))):
-            true
+            !node.isBelowFloor
         case .put, .deleteRange, .transaction, .revokeLease, .breakLease, .registry(_, .some),
             .registry(.hold(.leave), _), .registry(.key, _):
             flags.isAudited

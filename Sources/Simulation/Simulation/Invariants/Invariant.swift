@@ -205,7 +205,7 @@ public enum Invariant: String, CaseIterable, Hashable, Sendable {
         case .d4: "an erasure leaves nothing of deleted data in a snapshot, and changes nothing else"
         case .e1: "no member receives a log entry of a kind that it does not know"
         case .e2: "the feature level rises soon after all members were upgraded"
-        case .e3: "no member accepts a client's write below feature level 6"
+        case .e3: "no member accepts a client's write below feature level 7"
         case .h1: "the same seed gives the same run"
         case .h2: "a campaign contains enough operations and faults of each kind"
         case .h3: "every rare event happens in some run of a campaign"

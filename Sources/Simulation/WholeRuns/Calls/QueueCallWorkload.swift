@@ -33,8 +33,7 @@ final class QueueCallWorkload: ModelWorkload {
     func work(_ worker: Worker) async throws {
         try await worker.withObservedClient { client, warnings in
             let scope = ClientScope(worker, mayUse: draw.prefix, of: client)
-            let served = scope.client.queue(scope.relative(Array(QueueHistory.name.utf8)))
-            let queue = worker.happens(oneIn: 3) ? served.withoutService() : served
+            let queue = scope.client.queue(scope.relative(Array(QueueHistory.name.utf8)))
             let program = Program(
                 worker: worker, scope: scope, queue: hasOwnIDs ? queue.withOwnIDs() : queue, warnings: warnings)
             try await together([
@@ -124,14 +123,8 @@ final class QueueCallWorkload: ModelWorkload {
         var request = QueuePageRequest()
         (request.queue, request.ownIDs) = (Array(QueueHistory.name.utf8), hasOwnIDs)
         request.limit = worker.pick([1, 2, 100])
-        let (status, failed): (QueueStatusResponse, FailedItemsResponse)
-        do throws(HoldfastError) {
-            status = try await program.scope.client.ask(.queuesStatus, request)
-            failed = try await program.scope.client.ask(.queuesFailed, request)
-        } catch {
-            guard error.lacksUpdates else { throw error }
-            return
-        }
+        let status = try await program.scope.client.ask(.queuesStatus, request)
+        let failed = try await program.scope.client.ask(.queuesFailed, request)
         worker.expect(in: window, "a member reports \(brief(status)) and \(brief(failed))") { history in
             let (keys, revision) = (history.keys, failed.header?.revision ?? 0)
             let counts = [QueueHistory.items, QueueHistory.taken, QueueHistory.failed].map {

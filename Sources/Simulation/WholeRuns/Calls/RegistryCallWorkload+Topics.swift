@@ -30,8 +30,10 @@ extension RegistryCallWorkload {
                 messages: messages.map { UInt64($0) }, bytes: bytes.map { UInt64($0) },
                 milliseconds: age.map { UInt64($0) })
             worker.expect(in: window, "\(name) gets \(update)") { _ in
-                window.outputs { if case .topic(let command) = $0 { command.makes(update, of: stored) } else { false } }
-                    .contains { $0 != nil }
+                window.outputs {
+                    if case .topic(let command) = $0 { command == .update(stored, update) } else { false }
+                }
+                .contains { $0 != nil }
             }
         case 3..<9:
             let payloads = (0..<worker.pick([1, 1, 2, 15, 16, 40])).map { _ in
@@ -50,7 +52,7 @@ extension RegistryCallWorkload {
             (request.change, request.token) = (
                 worker.pick([.advance, .advance, .reset, .forget]), worker.pick([0, 0, 1, 2])
             )
-            if worker.host.hasNewestLevel, request.offset > 1, request.change == .advance, worker.happens(oneIn: 2) {
+            if request.offset > 1, request.change == .advance, worker.happens(oneIn: 2) {
                 (request.change, request.first) = (.batch, max(1, request.offset - worker.pick([1, 2, 5, 40])))
             }
             request.transaction = attached(worker)

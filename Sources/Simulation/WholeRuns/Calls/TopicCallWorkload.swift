@@ -25,22 +25,25 @@ final class TopicCallWorkload: ModelWorkload {
     private let draw = CallParameters(prefix: "published/")
     private let isGroup: Bool
     private let hasKey: Bool
+    /// Whether the group is from before feature level 7.
+    private let isOldGroup: Bool
     private let state = Guarded(State())
     private let stored = Coordination.Topic(Array(name.utf8)) ?? .audit
 
     init(_ host: WorkloadHost) {
         (self.host, isGroup, hasKey) = (host, host.choose(below: 2) == 0, host.choose(below: 2) == 0)
+        isOldGroup = host.choose(below: 4) == 0
     }
 
     /// The names of the positions of the consumer or the group.
     private var consumers: [String] {
-        let suffix = host.hasNewestLevel ? "-of-\(Self.partitions)\(hasKey ? "-key-function" : "")" : ""
+        let suffix = isOldGroup ? "" : "-of-\(Self.partitions)\(hasKey ? "-key-function" : "")"
         return isGroup ? (0..<Self.partitions).map { "model-group/\($0)\(suffix)" } : ["reader"]
     }
 
-    /// In an upgrade run, creates the group as the earlier release does, no matter when its first worker joins.
+    /// Creates an old group as earlier releases have stored it.
     func prepare(_ client: HoldfastClient) async throws {
-        guard isGroup, !host.hasNewestLevel else { return }
+        guard isGroup, isOldGroup else { return }
         var settings = Holdfast.PartitionSettings(partitions: Self.partitions)
         settings.note = "Swift consumer group of topic \(Self.name), by \(hasKey ? "key" : "offset")"
         try await client.partitions(of: "model-group").createIfMissing(settings)
@@ -97,7 +100,7 @@ final class TopicCallWorkload: ModelWorkload {
         var hash = StableHash()
         hash.add(Array(payload.suffix(2)))
         let number =
-            host.hasNewestLevel ? Coordination.PartitionSettings.hash(of: Array(payload.suffix(2))) : hash.value
+            isOldGroup ? hash.value : Coordination.PartitionSettings.hash(of: Array(payload.suffix(2)))
         return Int(number % UInt64(Self.partitions))
     }
 

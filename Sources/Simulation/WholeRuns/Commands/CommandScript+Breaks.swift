@@ -70,20 +70,14 @@ extension CommandScript {
         var request = TakeRequest()
         request.ttlMilliseconds = 3_600_000
         if isElection { request.election = Array(name.utf8) } else { request.names = [name] }
-        let response: TakeResponse
-        do throws(HoldfastError) {
-            response = try await worker.client.change(.locksTake, request)
-        } catch {
-            throw error.lacksUpdates ? earlyEnd : error
-        }
+        let response = try await worker.client.change(.locksTake, request)
         guard response.held, let token = response.fences.first.flatMap({ FencingToken($0) }) else { throw earlyEnd }
         return (Holdfast.LeaseID(response.lease), token)
     }
 
-    /// Runs a command that breaks a lease. Below feature level 7 the command fails, and the script ends.
+    /// Runs a command that breaks a lease. If it fails, the script ends.
     private func expectBreak(_ arguments: [String], _ ending: CommandLineCall.Ending) async throws {
-        var call = CommandLineCall(arguments, changesData: true) { _ in nil }
-        call.endings = { _, result in result.cause?.lacksUpdates == true ? nil : [ending] }
+        let call = CommandLineCall(arguments, changesData: true) { _ in [ending] }
         guard try await run(call).cause == nil else { throw earlyEnd }
     }
 

@@ -7,12 +7,7 @@ internal import Workloads
 
 /// The commands that do in one request what etcd's API needs several for.
 extension CommandScript {
-    private func requireKeyCommands() throws {
-        guard window.history?.moments.last?.featureLevel ?? 0 >= Feature.keyCommands.level else { throw earlyEnd }
-    }
-
     func addToCounter() async throws {
-        try requireKeyCommands()
         func printing(_ sum: Int) -> CommandLineCall.Ending {
             .done("\(sum)\n", json: ["value": "\(sum)"], table: ["0.value": "\(sum)"])
         }
@@ -25,7 +20,6 @@ extension CommandScript {
     }
 
     func putWithTimeToLive() async throws {
-        try requireKeyCommands()
         try await change(["put", name, "code", "--ttl", "10m"])
         let lease = stored(KeyRange(key: Array(name.utf8))).first?.lease ?? .none
         require(

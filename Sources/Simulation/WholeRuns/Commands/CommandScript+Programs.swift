@@ -87,8 +87,7 @@ extension CommandScript {
     func consumeTopic() async throws {
         let flags = worker.pickFlags(
             [], ["--batch=3"],
-            ["--group", "--partitions=2", "--key-field=id", "--key-optional"]
-                + (worker.host.hasNewestLevel ? ["--member=one", "--metadata=host:80"] : []))
+            ["--group", "--partitions=2", "--key-field=id", "--key-optional", "--member=one", "--metadata=host:80"])
         let messages = (0..<5).map { #"{"n":\#($0),"id":\#($0 % 2)}"# } + [#"{"n":5}"#]
         let (topic, calm) = (worker.client.topic(name), Calm(worker))
         try await topic.configure()
@@ -208,14 +207,9 @@ extension CommandScript {
             "`lock \(flags) --output` stores \(result?.text ?? "nothing") under \(only["FENCE"]), after exit code \(code)"
         )
         guard let revision = result?.modified.number else { return }
-        let isTaken = window.applied.contains { command, _ in
-            guard case .registry(.hold(.take(let take)), _) = command else { return false }
-            return take.names.contains { $0.bytes.string == name }
-        }
-        // Below feature level 7 the write and the release are separate requests.
         require(
-            entries.allSatisfy { keys[$0, at: revision - 1] != nil && (!isTaken || keys[$0, at: revision] == nil) }
-                && (!isTaken || Set(tokens.map(\.number)).count == 1),
+            entries.allSatisfy { keys[$0, at: revision - 1] != nil && keys[$0, at: revision] == nil }
+                && Set(tokens.map(\.number)).count == 1,
             "`lock --output` writes at revision \(revision), which does not release \(only["FENCE"])")
         try await worker.client.delete(Key(name))
     }

@@ -166,16 +166,11 @@ extension CommandScript {
 
     func setQuota() async throws {
         if worker.wants("quota set user") || worker.wants("quota delete user") { return try await setQuotaOfUser() }
-        let (subject, isMerged) = (Quota.Subject.prefix(Array("\(name)/".utf8)), Guarded(true))
+        let subject = Quota.Subject.prefix(Array("\(name)/".utf8))
         func write(_ verb: String, _ flags: [String] = [], _ isMeant: @escaping (Command) -> Bool) async throws {
             try await run(
                 CommandLineCall(["quota", verb, "prefix", name + "/"] + flags, changesData: true) { window in
-                    let entries = window.applied.map(\.command).filter(isMeant)
-                    // Below feature level 7 the command merges its flags with that possibly stale state.
-                    if entries.contains(where: { if case .policy(.quota) = $0 { true } else { false } }) {
-                        isMerged.change { $0 = false }
-                    }
-                    return entries.isEmpty ? [] : [.done()]
+                    window.applied.map(\.command).contains(where: isMeant) ? [.done()] : []
                 })
         }
         var (states, limits): ([[String: String]], [UInt64]) = ([], [0, 0, 0, 0])
@@ -187,7 +182,7 @@ extension CommandScript {
             let flags = zip(["keys", "bytes", "writes", "watchers"], named).compactMap { flag, limit in
                 limit.map { "--\(flag)=\($0)" }
             }
-            try await write("set", flags) { [update] in $0.makes(update) }
+            try await write("set", flags) { [update] in $0 == .policy(.updateQuota(update)) }
             limits = zip(named, limits).map { $0 ?? $1 }
             let shown = zip(["keys", "bytes", "writes_per_second", "watchers"], limits.map { "\($0)" })
             states.append(Dictionary(uniqueKeysWithValues: shown).adding(["used_keys": "0", "used_bytes": "0"]))
@@ -195,7 +190,7 @@ extension CommandScript {
         try await worker.client.put(name + "/a", "12")
         states.append(states[1].adding(["used_keys": "1", "used_bytes": "\(name.utf8.count + 4)"]))
         try await read(["quota", "list"]) { [states] result in
-            guard isMerged.value, let path = result.element(of: "", with: "prefix", Quota(subject).name.base64) else {
+            guard let path = result.element(of: "", with: "prefix", Quota(subject).name.base64) else {
                 return true
             }
             return states.contains { result.has($0, below: path) }
@@ -204,10 +199,9 @@ extension CommandScript {
     }
 
     private func auditAccess() async throws {
-        let level = try await worker.client.ask(.upgradeStatus, UpgradeRequest()).featureLevel
         try await change(["role", "add", name])
         try await read(["audit", "--access", "--limit=1000"]) { [name] in
-            level < Feature.accessRecord.level || $0.column("change", of: "").contains("added the role \"\(name)\"")
+            $0.column("change", of: "").contains("added the role \"\(name)\"")
         }
         try await change(["role", "delete", name])
     }
@@ -217,16 +211,7 @@ extension CommandScript {
         let (prefix, keepsValues) = (name + "/", !worker.pickFlags([], ["--values"]).isEmpty)
         try await change(
             ["audit", "configure", prefix, "--keep=2h", "--size=90000"] + (keepsValues ? ["--values"] : []))
-        // Uses the API, because the command would copy the outer range's settings, which only members below feature
-        // level 7 need.
-        var inner = AuditedRange()
-        (inner.prefix, inner.kept, inner.bytes) = (Array("\(prefix)z/".utf8), 7, 1)
-        if try await worker.client.ask(.upgradeStatus, UpgradeRequest()).featureLevel >= Feature.nestedAuditRanges.level
-        {
-            _ = try await worker.client.change(.auditConfigure, inner)
-        } else {
-            try await change(["audit", "configure", prefix + "z/"])
-        }
+        try await change(["audit", "configure", prefix + "z/"])
         try await read(["audit", "ranges"]) { result in
             let shown = ["milliseconds": "7200000", "bytes": "90000", "values": "\(keepsValues)"]
             return [prefix, prefix + "z/"].allSatisfy { prefix in

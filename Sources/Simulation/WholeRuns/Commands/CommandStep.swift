@@ -146,10 +146,7 @@ struct CommandStep: Sendable {
         script(3, "topic consume --batch --group --partitions --key-field --key-optional") {
             try await $0.consumeTopic()
         },
-        script(1, "topic consume --member --metadata") {
-            guard $0.worker.host.hasNewestLevel else { throw $0.earlyEnd }
-            try await $0.consumeTopic()
-        },
+        script(1, "topic consume --member --metadata") { try await $0.consumeTopic() },
         script(2, "partition join --zone --weight; partition members; partition explain --key; partition diff --since")
         {
             try await $0.joinGroup()

@@ -95,7 +95,9 @@ extension CommandWorkload {
             let limits = zip(["keys", "bytes", "writes"], [quota.keys, quota.bytes, quota.writesPerSecond]).map {
                 "--\($0)=\($1 ?? 0)"
             }
-            return call(["quota", "set", "prefix", "commands-unused/"] + limits, where: { [quota] in $0.makes(quota) })
+            return call(
+                ["quota", "set", "prefix", "commands-unused/"] + limits,
+                where: { [quota] in $0 == .policy(.updateQuota(quota)) })
         case 2: return call(["role", "add", role.text], meaning: .auth(.addRole(role)))
         default:
             let (word, access) = worker.pick([

@@ -101,7 +101,7 @@ extension CommandWorkload {
             }
             return window.moments.compactMap { moment in
                 guard let history = window.history,
-                    case .registry(.hold(let command), _) = history.moments[moment].command, let entry = command.asTake,
+                    case .registry(.hold(.take(let entry)), _) = history.moments[moment].command,
                     case .success(.registry(let whole)) = history.moments[moment].outcome?.result,
                     case .hold(.placed(let token, _, _)) = whole.result,
                     entry.names.map(\.bytes.string) == [holder.name],
@@ -139,17 +139,6 @@ extension CommandWorkload {
         }
         call.linesMax = { _ in 1 }
         try await run(call, worker)
-    }
-}
-
-extension FencedLockCommand {
-    /// The request as a `LockTake`. Below feature level 7 a command sends Acquire instead.
-    fileprivate var asTake: LockTake? {
-        if case .take(let take) = self { return take }
-        guard case .acquire(let request) = self else { return nil }
-        var take = LockTake([.lock(request.queue)], request.mode, lease: request.lease)
-        take.label = request.label
-        return take
     }
 }
 

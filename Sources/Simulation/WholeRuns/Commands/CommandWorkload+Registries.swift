@@ -81,7 +81,7 @@ extension CommandWorkload {
         case 0:
             let (count, age) = (worker.pick([0, 2, 20]), worker.pick([nil, 0, 2_500]))
             return write(["configure", "--messages", "\(count)"] + (age.map { ["--age", "\($0)ms"] } ?? [])) {
-                $0.makes(TopicUpdate(messages: UInt64(count), milliseconds: age.map { UInt64($0) }), of: topic)
+                $0 == .update(topic, TopicUpdate(messages: UInt64(count), milliseconds: age.map { UInt64($0) }))
             }
         case 1: return write(["delete"]) { $0 == .delete(topic) }
         case 2: return publish(worker)

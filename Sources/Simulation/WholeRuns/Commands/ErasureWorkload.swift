@@ -34,7 +34,6 @@ final class ErasureWorkload: ModelWorkload {
 
     func work(_ worker: Worker) async throws {
         try await worker.makeCalls(every: .seconds(8)) {
-            guard worker.host.hasNewestLevel else { return }
             let script = CommandScript(commands, worker)
             switch worker.draw(below: 3) {
             case 0: try await eraseKey(script)

@@ -49,7 +49,7 @@ extension CommittedHistory {
 
     func isRecovering(at revision: Int64) -> Bool { keys[Recovery.key, at: revision] != nil }
 
-    /// The request that made the entries with this token; nil if a call of an older feature level made them.
+    /// The request that made the entries with this token; nil if another call made them.
     func take(of token: Int64) -> LockTake? {
         if case .registry(.hold(.take(let take)), _)? = moment(making: token)?.command { take } else { nil }
     }
@@ -84,11 +84,6 @@ extension CommittedHistory {
     func acquisition(of token: Int64, in name: String) -> FencedLockRequest? {
         guard case .registry(.hold(let command), _)? = moment(making: token)?.command else { return nil }
         return command.requests.first { $0.queue.name == Array(name.utf8) }
-    }
-
-    /// Whether a fenced lock has neither entries nor a delay.
-    func isFree(lock name: String, at moment: Int) -> Bool {
-        isDelayed(lock: name, at: moment) != true && entries(ofLock: name, at: moments[moment].revision).isEmpty
     }
 
     /// Whether the lock has a delay; nil if wall-clock time may have ended it.

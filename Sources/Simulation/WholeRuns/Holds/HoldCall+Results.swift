@@ -182,8 +182,7 @@ extension HoldCall {
     {
         guard let run = lastRun.value, isResult(of: run, result), !run.wasCancelled, !Task.isCancelled,
             request.call != .keyLock, observed.isUndisturbed(since: start), !mayBeLost([], history),
-            !mayBeLost(run.held, history), let entry = run.held.first?.entry,
-            history.moments[start.window.moments.lowerBound].featureLevel >= 7
+            !mayBeLost(run.held, history), let entry = run.held.first?.entry
         else { return nil }
         let (token, isOwn) = (entry.created.number, request.ownSession != nil)
         let timeToLive = request.ownSession?.timeToLive ?? session.timeToLive

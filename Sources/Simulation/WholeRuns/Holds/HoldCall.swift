@@ -150,31 +150,15 @@ final class HoldCall: Sendable {
         return request.isElection ? findingAboutDelay(ofLeader: entry, of: held.name, since: won, history) : nil
     }
 
-    /// A winner must wait for the delay of the previous winner. Its own delay must be in its request or, below feature
-    /// level 7, in the election's lock.
+    /// A winner must wait for the delay of the previous winner. Its own delay must be in its request.
     private func findingAboutDelay(
         ofLeader entry: MVCC.KeyValue, of election: String, since won: Int64, _ history: CommittedHistory
     ) -> String? {
-        let lock = HoldRequest.lock(ofElection: election)
-        let take = history.take(of: entry.created.number)
-        guard take == nil, lockDelay > .zero else {
-            if let take, Duration.milliseconds(take.delayMilliseconds) != lockDelay {
-                return "has asked for another delay"
-            }
-            let moments = history.moments(at: won).lowerBound...history.now
-            let hasWaited = moments.contains {
-                take == nil
-                    ? history.isFree(lock: lock, at: $0)
-                    : !history.isDelayed(election: election, at: $0, ifUncertain: false)
-            }
-            return hasWaited ? nil : "leads during a delay"
-        }
-        let isHeld = start.window.lockCommands.contains { command, result in
-            guard let asked = command.requests.first, case .placed(let token, _, _)? = result else { return false }
-            return asked.queue.name == Array(lock.utf8) && asked.lease == entry.lease
-                && Duration.milliseconds(asked.delayMilliseconds) == lockDelay && history.hasReachedFront(token)
-        }
-        return isHeld ? nil : "leads without the lock that has its delay"
+        guard let take = history.take(of: entry.created.number) else { return "leads without a request to Take" }
+        guard Duration.milliseconds(take.delayMilliseconds) == lockDelay else { return "has asked for another delay" }
+        let moments = history.moments(at: won).lowerBound...history.now
+        let hasWaited = moments.contains { !history.isDelayed(election: election, at: $0, ifUncertain: false) }
+        return hasWaited ? nil : "leads during a delay"
     }
 
     /// Whether this call may have sent the request.

@@ -84,7 +84,6 @@ struct HoldRequest: Sendable, CustomStringConvertible {
             return history.entries(ofLock: name, at: history.keys.last)
         }
         return history.candidates(in: name, at: history.keys.last)
-            + history.entries(ofLock: lock(ofElection: name), at: history.keys.last)
     }
 
     /// Makes the call. Returns nil if `tryLock` does.

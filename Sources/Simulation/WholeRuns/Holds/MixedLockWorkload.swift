@@ -20,7 +20,6 @@ final class MixedLockWorkload: ModelWorkload {
     init(_ host: WorkloadHost) { deletesStandIns = host.choose(below: 3) == 0 }
 
     func work(_ worker: Worker) async throws {
-        guard worker.host.hasNewestLevel else { return }
         try await together([
             { try await worker.makeCalls(every: .milliseconds(400)) { try await self.hold(worker) } },
             { try await worker.makeCalls(every: .seconds(2)) { try await self.nest(worker) } },

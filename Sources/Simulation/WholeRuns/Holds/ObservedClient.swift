@@ -135,7 +135,6 @@ extension HoldfastError {
     var isOfCluster: Bool {
         guard !isLockBusy else { return false }
         return [.unavailable, .limit, .historyGone, .permissionDenied, .other].contains(kind) || isPassing
-            || lacksFeatureLevel
     }
 
     /// An error that a body throws, and that its call must pass on as it is. The library makes errors with the same codes.

@@ -92,18 +92,12 @@ final class ProgramWorkload: Workload {
         let lease = try await client.grantLease(timeToLive: .seconds(3)).id
         let (began, milliseconds) = (host.now, UInt64(delay / .milliseconds(1)))
         do throws(HoldfastError) {
-            do throws(HoldfastError) {
-                var request = TakeRequest()
-                (request.election, request.lease) = (Array(Self.name.utf8), lease.number)
-                (request.tryOnly, request.delayMilliseconds) = (true, milliseconds)
-                _ = try await client.change(.locksTake, request)
-            } catch {
-                guard error.lacksUpdates else { throw error }
-                var request = AcquireRequest()
-                (request.name, request.lease) = (client.lockName(ofElection: Key(Self.name)), lease.number)
-                (request.tryOnly, request.delayMilliseconds) = (true, milliseconds)
-                _ = try await client.change(.locksAcquire, request)
-            }
+            var request = TakeRequest()
+            request.election = Array(Self.name.utf8)
+            request.lease = lease.number
+            request.tryOnly = true
+            request.delayMilliseconds = milliseconds
+            _ = try await client.change(.locksTake, request)
             try await client.revoke(lease)
         } catch {
             guard [.taken, .expired, .notFound].contains(error.code) else { throw error }

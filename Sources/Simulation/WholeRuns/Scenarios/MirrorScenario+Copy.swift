@@ -14,11 +14,8 @@ extension MirrorScenario {
     private static let removedRole = "removed"
     private static let addedRole = "added"
 
-    private var hasKeysWithTTL: Bool { source.history?.moments.last?.featureLevel ?? 0 >= Feature.keyCommands.level }
-
     /// Puts a key that has used a part of its TTL when the mirror starts.
     func putOldKeyWithTTL() async throws {
-        guard hasKeysWithTTL else { return }
         try await source.connected { try await $0.put("k/old", "", timeToLive: .seconds(3_600)) }
         try await commands.sleep(for: .seconds(5))
     }
@@ -26,7 +23,7 @@ extension MirrorScenario {
     /// Keys get a TTL, get another one, and lose it.
     func changeKeys() async throws {
         try await source.connected { client in
-            for _ in 0..<(hasKeysWithTTL ? 3 : 0) {
+            for _ in 0..<3 {
                 let key = Key(commands.pick(["k/t0", "k/t1", "kt"]))
                 switch commands.run.choose(below: 6) {
                 case 0: try await client.delete(key)
@@ -46,7 +43,7 @@ extension MirrorScenario {
         try await commands.running("mirror start", flags) { _ in try await catchUp() }
         let before = source.revision
         try await source.connected { client in
-            for number in 0..<(hasKeysWithTTL ? 24 : 0) {
+            for number in 0..<24 {
                 try await client.put("k/hot", Value("\(number)"), timeToLive: .seconds(3_600))
             }
         }
@@ -67,7 +64,6 @@ extension MirrorScenario {
 
     /// After `interruptBacklog` and a takeover, a removal of access counts at once, and an addition only with its keys.
     func checkRolesOfBacklog(hasAllKeys: Bool) async throws {
-        guard destination.history?.moments.last?.featureLevel ?? 0 >= Feature.accessRecord.level else { return }
         let roles = try await destination.connected { try await $0.users.roles() }
         commands.require(!roles.contains(Self.removedRole), "a takeover keeps a role that was removed")
         commands.require(

@@ -18,8 +18,7 @@ final class ClusterModel {
         history.record(entries)
         for moment in history.moments[(before + 1)...] {
             switch moment.command {
-            case .auth(.authenticate), .auth(.extendToken): break
-            case .auth where moment.featureLevel < Feature.accessRecord.level, .auth(.enable), .auth(.disable):
+            case .auth(.enable), .auth(.disable):
                 lastChangeOfUsers = time
             case .policy(.reclaim(.clear(.tokens, _))): lastClearOfTokens = time
             default: break

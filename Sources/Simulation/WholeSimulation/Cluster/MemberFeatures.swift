@@ -12,8 +12,8 @@ package struct MemberFeatures: Sendable {
     package var quotaBytes: Int?
     package var clientIDsMax = ClientRequestLimits.clientsMax
     package var registryBounds = RegistryBounds()
-    /// For a member with the previous release, the level at which it keeps its cluster; nil for this release.
-    package var olderLevel: UInt32?
+    /// The member's release. An upgrade run goes from this release to the next.
+    package var commandSet = CommandSet.current
     /// The most items in a page, and in the part of a job that one turn does.
     package var sliceMax = Int.max
 
@@ -55,9 +55,7 @@ package struct MemberFeatures: Sendable {
             (replica.retainedEntriesMax, replica.snapshotChunkBytes) = (retainedEntries, 16_384)
             (replica.clientIDsMax, replica.registryBounds) = (clientIDsMax, registryBounds)
             if sliceMax < .max { (replica.applyBudget, replica.keyBytesKept) = (4 * sliceMax, 100 * sliceMax) }
-            if let olderLevel {
-                replica.commandSet = .earlier(level: Command.featureLevel - 1, clusterLevel: olderLevel)
-            }
+            replica.commandSet = commandSet
         }
         limits.storage = { [drawn = storage] storage in
             (storage.segmentBytes, storage.entryBytesMax) = (drawn.segmentBytes, drawn.entryBytesMax)

@@ -1,5 +1,4 @@
 import Determinism
-import HoldfastAPI
 import HoldfastTestServer
 import TestKit
 import Testing
@@ -11,62 +10,8 @@ import TimeTestKit
 @Suite(.serialized, .ownThread, .ownTime(.seconds(600))) struct QueueSizeTests {
     private struct Broken: Error {}
 
-    @Test func `without the service an item wakes one idle worker`() async throws {
-        try await withTestServer { client in
-            @Sendable func work() async throws {
-                try await withThrowingTaskGroup(of: Void.self) { workers in
-                    for _ in 0..<30 {
-                        workers.addTask {
-                            try await client.queue("q").withoutService().work(timeToLive: .seconds(3_600)) { _ in }
-                        }
-                    }
-                    try await workers.waitForAll()
-                }
-            }
-            func waitUntilIdle() async throws {
-                try await eventually {
-                    guard try await client.count(.prefix("q/")).content == 0 else { return false }
-                    return try await client.lockStatus("holdfast/queues/q").waiters.count == 29
-                }
-            }
-            try await during(work) {
-                try await waitUntilIdle()
-                let start = try await client.time(for: TimeRequest()).milliseconds
-                let before = try await client.status().appliedIndex
-                for _ in 0..<20 {
-                    try await client.queue("q").put("item")
-                    try await waitUntilIdle()
-                }
-                let entries = try await client.status().appliedIndex - before
-                // While a lease exists, the leader also logs a tick each half second.
-                let ticks = try await (client.time(for: TimeRequest()).milliseconds - start) / 500
-                #expect(Int(entries) - Int(ticks) <= 20 * 5)
-            }
-        }
-    }
-
-    @Test func `idle workers that have failed do not delay an item until their leases end`() async throws {
-        try await withTestServer { client in
-            @Sendable func stall() async throws {
-                try await client.withLock("holdfast/queues/q", timeToLive: .seconds(3_600)) { _ in
-                    try await Task.sleep(for: .forever)
-                }
-            }
-            let stalled = Task.onOwnThread { try await stall() }
-            try await eventually { try await !client.lockStatus("holdfast/queues/q").holders.isEmpty }
-            try await during({ try await client.queue("q").withoutService().work { _ in } }) {
-                try await eventually { try await !client.lockStatus("holdfast/queues/q").waiters.isEmpty }
-                try await client.queue("q").put("item")
-                try await eventually { try await client.count(.prefix("q/")).content == 0 }
-            }
-            try await expectEqual(failure { try await stalled.value }?.code, .sessionExpired)
-        }
-    }
-
-    @Test(arguments: [UInt64(1), 2], [true, false])
-    func `the oldest free item is found among many taken ones`(seed: UInt64, usesService: Bool)
-        async throws
-    {
+    @Test(arguments: [UInt64(1), 2])
+    func `the oldest free item is found among many taken ones`(seed: UInt64) async throws {
         try await withCalls { client, calls in
             var (random, time) = (SplitMix64(seed: seed), 0x1000_0000_0000_0000)
             let ids = (0..<sized(1_000, long: 3_000)).map { _ in
@@ -84,34 +29,22 @@ import TimeTestKit
                     }
                 }
             }
-            let plain = usesService ? client.queue("q") : client.queue("q").withoutService()
-            let queue = seed == 1 ? plain : plain.withOwnIDs()
+            let queue = seed == 1 ? client.queue("q") : client.queue("q").withOwnIDs()
+            let back = try #require(ids.first { !free.contains($0) && $0 > ids[ids.count / 2] })
+            let seen = Record<String>()
             try await client.withSession(timeToLive: .seconds(3_600)) { session in
-                var reads: [Int] = []
-                // One more read looks for failed items with the same own IDs.
-                let renames = seed == 1 ? 0 : 1
-                for id in free.sorted() {
-                    let before = calls.all.count
-                    try await queue.workOnce(in: session) { item in
-                        reads.append(calls.all[before...].count { $0.hasSuffix("/Txn") })
-                        expectEqual(item.id, id)
-                    }
-                }
-                expectTrue(
-                    reads.allSatisfy { $0 <= 24 + renames } && reads.suffix(3).allSatisfy { $0 <= 4 + renames },
-                    "\(reads)")
-                // One that comes back is older than where the last search ended.
-                let back = try #require(ids.first { !free.contains($0) && $0 > ids[ids.count / 2] })
+                for _ in free { try await queue.workOnce(in: session) { seen.add($0.id) } }
                 try await client.delete("q.taken/\(back)")
-                try await queue.workOnce(in: session) { expectEqual($0.id, back) }
+                try await queue.workOnce(in: session) { seen.add($0.id) }
             }
+            expectEqual(seen.all, free.sorted() + [back])
+            expectEqual(calls.all.count { $0.hasSuffix("/Take") }, seen.all.count)
         }
     }
 
-    @Test(arguments: [true, false])
-    func `the largest item can fail, be retried and be discarded`(usesService: Bool) async throws {
+    @Test func `the largest item can fail, be retried and be discarded`() async throws {
         try await withTestServer { client in
-            let queue = usesService ? client.queue("q") : client.queue("q").withoutService()
+            let queue = client.queue("q")
             var size = 1_572_864
             while try await failure(of: { try await queue.put(Value([UInt8](repeating: 120, count: size))) }) != nil {
                 size -= 32
@@ -128,6 +61,21 @@ import TimeTestKit
                 }
             }
             try await expectEqual(client.count(.all).content, 0)
+        }
+    }
+
+    @Test func `a queue is counted, and its failed items are listed, over several pages`() async throws {
+        try await withTestServer { client in
+            let keys = (0..<6_200).map { Key("q\($0 < 1_100 ? ".failed" : "")/\(10_000 + $0)") }
+            for first in stride(from: 0, to: keys.count, by: 100) {
+                _ = try await client.transaction {
+                    $0.then { for key in keys[first..<first + 100] { $0.put(key, "") } }
+                }
+            }
+            let queue = client.queue("q").withOwnIDs()
+            let status = try await queue.status()
+            expectEqual([status.waiting, status.taken, status.failed], [5_100, 0, 1_100])
+            try await expectEqual(queue.failedItems(limit: 1_050).map(\.id), (10_000..<11_050).map { "\($0)" })
         }
     }
 

@@ -19,8 +19,13 @@ struct Fixture {
         var value: [UInt8]
     }
 
-    /// `first-release` is from commit 0b02eb4, and `0.2.0` from dcc07189. The log of `long-entry` has a record that requires directory format version 3.
-    static let names = ["before-leases", "with-leases", "first-release", "long-entry", "0.2.0"]
+    /// Every folder of `Fixtures`. `first-release` is from commit 0b02eb4, and a folder with a version is from that release.
+    /// The log of `long-entry` has a record that requires directory format version 3.
+    static let names = ((try? FileManager.default.contentsOfDirectory(atPath: root.path)) ?? [])
+        .filter { FileManager.default.fileExists(atPath: root.appending(path: "\($0)/contents").path) }.sorted()
+
+    private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        .appending(path: "Fixtures")
 
     private(set) var revision: Int64 = 0
     private(set) var entries: [Entry] = []
@@ -32,8 +37,7 @@ struct Fixture {
     private var files: [(name: String, bytes: [UInt8])] = []
 
     init(_ name: String) throws {
-        folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .appending(path: "Fixtures/\(name)")
+        folder = Self.root.appending(path: name)
         var lines = try String(contentsOf: folder.appending(path: "contents"), encoding: .utf8).split(separator: "\n")
         let head = lines.removeFirst().split(separator: " ")
         clusterID = try #require(UInt64(head[1]))

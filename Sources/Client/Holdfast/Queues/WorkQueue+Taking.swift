@@ -4,44 +4,37 @@ internal import LinuxSystem
 internal import Protobuf
 internal import Synchronization
 
-/// Uses the cluster's queue service, in which members find, take and finish items. The other files do the same with
-/// plain keys, for etcd and for clusters below feature level 7.
+/// What earlier attempts to take an item have found out. No guarantee depends on it.
+final class QueueHints: Sendable {
+    /// Whether no further item was free when a member last handed one to this worker.
+    let isDrained = Atomic(false)
+    let hasReportedOtherKey = Atomic(false)
+}
+
+/// Takes items. The member finds them.
 extension WorkQueue {
-    /// How long a worker waits before it tries the queue service again, after finding that the cluster lacks it.
-    private static let serviceRetryTime = Duration.seconds(60)
-
-    /// For tests: the same queue as it works on etcd.
-    package func withoutService() -> WorkQueue {
-        var queue = self
-        queue.mayUseService = false
-        return queue
-    }
-
-    var mayTryService: Bool {
-        mayUseService && hints.lacksServiceUntil.withLock { $0 }.map { $0 <= HoldfastClock().now } ?? true
-    }
-
-    /// Whether the error means that the cluster lacks the service, or has given up searching past too many other keys.
-    /// If so, the queue does not use the service for a while.
-    private func isUnserved(_ error: HoldfastError) -> Bool {
-        guard error.lacksUpdates || error.needsSplit else { return false }
-        hints.lacksServiceUntil.withLock { $0 = HoldfastClock().now + Self.serviceRetryTime }
-        return true
-    }
-
-    /// Waits for an item, and takes it. Nil if the worker has to look again, or the cluster lacks the service.
+    /// Waits for an item, and takes it. Nil if the worker has to look again.
+    ///
+    /// Once the request to take has begun it continues after a cancellation, so that the worker knows whether it has
+    /// used an attempt.
     ///
     /// - Parameter isWorker: whether the session takes items until it ends.
-    func nextFromService(in session: Session, isWorker: Bool) async throws -> QueueItem? {
+    func take(in session: Session, isWorker: Bool) async throws -> QueueItem? {
         try checkName()
-        do {
-            if hints.isDrained.load(ordering: .relaxed) {
-                if isWorker { await register(session) }
-                try await waitAtMember()
+        if hints.isDrained.load(ordering: .relaxed) {
+            if isWorker { await register(session) }
+            try await waitAtMember()
+        }
+        while true {
+            do throws(HoldfastError) {
+                return try await HoldfastClient.finishingRequests(!Task.isCancelled) { () throws(HoldfastError) in
+                    try await takeAtMember(session)
+                }
+            } catch {
+                // The cluster waits for the workers from before a restore or a takeover.
+                guard error.code == .busy, error.outcome == .notApplied else { throw error }
+                try await client.pause(for: .seconds(1))
             }
-            return try await taking { () throws(HoldfastError) in try await takeAtMember(session) }
-        } catch let error as HoldfastError where isUnserved(error) {
-            return nil
         }
     }
 
@@ -104,24 +97,20 @@ extension WorkQueue {
         return QueueItem(taken, of: self, mark: Value(request.mark), token: token)
     }
 
+    /// Logs the first key that workers leave alone.
     private func report(leftAlone key: [UInt8]) {
-        guard !key.isEmpty else { return }
-        let id = Array(key.dropFirst(client.absolute(items).bytes.count))
-        if hasOwnIDs { report(longID: id) } else { report(otherKey: Key(items.bytes + id)) }
-        hints.hasReportedOtherKey.store(true, ordering: .relaxed)
-    }
-
-    /// Retries or discards a failed item. Nil if the cluster lacks the service.
-    func removeAtMember(_ id: [UInt8], failedAt revision: Revision?, discards: Bool) async throws(HoldfastError)
-        -> Bool?
-    {
-        var request = RetryItemRequest()
-        (request.queue, request.id) = (client.absolute(name).bytes, id)
-        (request.revision, request.discard) = (revision?.number ?? 0, discards)
-        guard mayTryService else { return nil }
-        do throws(HoldfastError) { return try await client.write(.queuesRetry, request).succeeded } catch {
-            guard isUnserved(error), error.outcome == .notApplied else { throw error }
-            return nil
+        guard !key.isEmpty, !hints.hasReportedOtherKey.exchange(true, ordering: .relaxed) else { return }
+        let key = relativeKey(key)
+        guard hasOwnIDs else {
+            return client.configuration.log(
+                .warning,
+                "a key that was not put into the queue is left alone. If such keys are items, use --own-ids, or withOwnIDs() in Swift",
+                ["queue": "\(name)", "key": ItemID.text(of: key.bytes)])
         }
+        let id = key.bytes.dropFirst(items.bytes.count)
+        client.configuration.log(
+            .warning,
+            "workers skip items whose escaped keys have more than \(QueueLayout.keyBytesMax) bytes: delete those keys",
+            ["queue": "\(name)", "id_prefix": ItemID.text(of: Array(id.prefix(40)))])
     }
 }
