@@ -215,8 +215,7 @@ let member = inFolder(
                 "Bytes", "Coordination", "Determinism", "EtcdAPI", "EtcdFiles", "GRPC", "HTTP2", "HoldfastAPI",
                 "LinuxSystem", "LockServices", "MVCC", "Observability", "Protobuf", "Raft", "Reactor", "Replica",
                 "ServerConfiguration", "ServiceCore",
-            ]
-        ),
+            ]),
         module(
             "Services",
             [
@@ -254,11 +253,13 @@ let client = inFolder(
     [
         module("ClientCore", ["Bytes", "Determinism", "EtcdAPI", "GRPC", "Protobuf", "HoldfastAPI"]),
         module(
-            "Holdfast",
+            "ClientEngine",
             [
-                "ClientCore", "EtcdAPI", "GRPC", "HTTP2", "Protobuf", "Reactor", "TLS", "LinuxSystem", "Determinism",
-                "Bytes", "HoldfastAPI", "Arguments",
-            ]
+                "Arguments", "Bytes", "ClientCore", "Determinism", "EtcdAPI", "GRPC", "HTTP2", "HoldfastAPI",
+                "LinuxSystem", "Protobuf", "Reactor", "TLS",
+            ]),
+        module(
+            "Holdfast", ["Bytes", "ClientCore", "ClientEngine", "EtcdAPI", "HoldfastAPI", "LinuxSystem", "Protobuf"]
         ).builtByFile,
         module("HoldfastFoundation", ["Holdfast"]),
     ])
@@ -284,14 +285,63 @@ let commands = inFolder(
             ]
         ).optimisedForSize,
         module(
+            "CommandCore",
+            [
+                "Arguments", "Bytes", "ChildPrograms", "Coordination", "EtcdAPI", "Guards", "Holdfast", "HoldfastAPI",
+                "JSON", "LinuxSystem", "Protobuf",
+            ]
+        ).optimisedForSize,
+        module(
+            "KeyCommands",
+            [
+                "Arguments", "Bytes", "ChildPrograms", "ClientCore", "CommandCore", "Coordination", "EtcdAPI",
+                "Holdfast", "HoldfastAPI", "JSON", "LinuxSystem", "MVCC", "Observability", "Protobuf",
+            ]
+        ).optimisedForSize,
+        module(
+            "LockCommands",
+            ["Bytes", "ChildPrograms", "CommandCore", "EtcdAPI", "Holdfast", "HoldfastAPI", "JSON", "LinuxSystem"]
+        ).unoptimised,
+        module(
+            "NameCommands",
+            [
+                "CommandCore", "Coordination", "EtcdAPI", "Holdfast", "HoldfastAPI", "JSON", "LinuxSystem",
+                "Observability",
+            ]
+        ).optimisedForSize,
+        module(
+            "PartitionCommands",
+            [
+                "Arguments", "ChildPrograms", "CommandCore", "Coordination", "EtcdAPI", "Holdfast", "HoldfastAPI",
+                "JSON", "LinuxSystem", "Protobuf",
+            ]
+        ).unoptimised,
+        module(
+            "TopicCommands", ["Arguments", "Bytes", "ChildPrograms", "CommandCore", "Holdfast", "JSON", "LinuxSystem"]
+        ).optimisedForSize,
+        module(
+            "UserCommands", ["CommandCore", "EtcdAPI", "Holdfast", "HoldfastAPI", "JSON", "LinuxSystem", "Protobuf"]
+        ).unoptimised,
+        module(
+            "BenchCommands",
+            ["Bytes", "CommandCore", "Determinism", "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf"]
+        ).optimisedForSize,
+        module(
+            "OperatorCommands",
+            [
+                "Age", "Arguments", "BenchCommands", "Bytes", "ClusterSetup", "CommandCore", "Coordination", "EtcdAPI",
+                "EtcdFiles", "Holdfast", "HoldfastAPI", "JSON", "KeyCommands", "LinuxSystem", "LiveMigration",
+                "LockCommands", "MVCC", "Mirroring", "Observability", "UserCommands",
+            ]
+        ).unoptimised,
+        module(
             "ClientCommands",
             [
-                "EtcdAPI", "Holdfast", "JSON", "LinuxSystem", "Protobuf", "Bytes", "HoldfastAPI", "Coordination",
-                "EtcdFiles", "LiveMigration", "Mirroring", "MVCC", "Observability", "Arguments", "ChildPrograms",
-                "Determinism", "Age", "ClusterSetup", "Guards",
+                "BenchCommands", "Bytes", "ChildPrograms", "CommandCore", "EtcdAPI", "Guards", "Holdfast",
+                "KeyCommands", "LinuxSystem", "LockCommands", "NameCommands", "OperatorCommands", "PartitionCommands",
+                "Protobuf", "TopicCommands", "UserCommands",
             ]
-        ).builtByFile
-            .optimisedForSize,
+        ).unoptimised,
         module(
             "ServerCommands",
             [

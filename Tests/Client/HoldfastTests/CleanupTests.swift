@@ -7,6 +7,7 @@ import Testing
 import TimeTestKit
 
 @testable import Holdfast
+@testable import ClientEngine
 
 /// What a call leaves when its session goes on.
 @Suite(.ownThread, .ownTime(.seconds(600))) struct CleanupTests {

@@ -6,6 +6,7 @@ import Testing
 
 @testable import ClientCore
 @testable import Holdfast
+@testable import ClientEngine
 
 @Suite struct LoginTests {
     private func error(_ code: StatusCode, _ error: EtcdError) -> HoldfastError {

@@ -6,6 +6,7 @@ import TestKit
 import Testing
 
 @testable import Holdfast
+@testable import ClientEngine
 
 @Suite struct RequestIDAllocatorTests {
     private var allocator = RequestIDAllocator()

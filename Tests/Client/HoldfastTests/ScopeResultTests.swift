@@ -4,6 +4,7 @@ import Testing
 import TimeTestKit
 
 @testable import Holdfast
+@testable import ClientEngine
 
 /// The moment at which the user's code ends decides the result of a scope.
 @Suite(.ownThread, .ownTime(.seconds(600))) struct ScopeResultTests {

@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import OperatorCommands
 
 @Suite struct AddedMemberFlagsTests {
     private func flags(_ peerURL: String, _ ports: [(client: Int, peer: Int)], host: String = "127.0.0.1") -> String {

@@ -5,6 +5,7 @@ import Testing
 import TimeTestKit
 
 @testable import ClientCommands
+@testable import CommandCore
 
 /// Command lines that cannot be carried out as they are.
 @Suite struct ContradictionTests {

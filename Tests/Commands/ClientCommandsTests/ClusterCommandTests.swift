@@ -5,6 +5,7 @@ import Testing
 import TimeTestKit
 
 @testable import ClientCommands
+@testable import BenchCommands
 
 extension ServedCommands {
     @Suite struct ClusterCommandTests {

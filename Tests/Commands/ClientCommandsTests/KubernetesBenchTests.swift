@@ -4,6 +4,7 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import BenchCommands
 
 @Suite struct KubernetesScheduleTests {
     @Test func `in five minutes each node renews its lease 30 times, reports once and has one pod`() {

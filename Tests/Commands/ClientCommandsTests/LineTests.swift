@@ -6,6 +6,8 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import CommandCore
+@testable import KeyCommands
 @testable import ServerConfiguration
 
 /// Invalid command lines fail before any request is sent, and the error says what is allowed.

@@ -2,6 +2,7 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import BenchCommands
 
 @Suite struct MeasureTests {
     @Test func `quantiles are those of a sorted list, to within 3 percent`() {

@@ -2,6 +2,7 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import TopicCommands
 
 @Suite struct MessageKeyTests {
     @Test(

@@ -4,6 +4,9 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import NameCommands
+@testable import PartitionCommands
+@testable import UserCommands
 
 @Suite struct NameTableTests {
     private func entries(_ bytes: [UInt8], encoding: String = "UTF-8", columns: [String]? = nil, header: Int? = nil)

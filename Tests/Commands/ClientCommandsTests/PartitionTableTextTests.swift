@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import PartitionCommands
 
 @Suite struct PartitionTableTextTests {
     private func draw(

@@ -5,6 +5,7 @@ import Testing
 import TimeTestKit
 
 @testable import ClientCommands
+@testable import KeyCommands
 
 /// Transaction scripts.
 @Suite(.ownThread) struct ScriptTests {

@@ -3,6 +3,7 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import KeyCommands
 
 private func entry(_ key: String, _ value: String = "") -> RangeEntry {
     RangeEntry(key: Array(key.utf8), value: Array(value.utf8))

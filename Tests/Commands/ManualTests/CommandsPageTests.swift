@@ -4,6 +4,8 @@ import ServerCommands
 import Testing
 
 @testable import ClientCommands
+@testable import CommandCore
+@testable import BenchCommands
 
 /// `commands.md` is generated from the help.
 @Suite struct CommandsPageTests {

@@ -9,6 +9,7 @@ import Protobuf
 import Testing
 
 @testable import ClientCommands
+@testable import LockCommands
 @testable import Coordination
 @testable import PartitionRules
 @testable import Server

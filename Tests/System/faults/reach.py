@@ -98,7 +98,7 @@ def table(counts: Counts) -> list[str]:
 def calls_never_made(counts: Counts) -> list[str]:
     found = []
     for file, lines in sorted(counts.items()):
-        text = DEFAULT_CLOSURE.sub("", (ROOT / file).read_text()) if file.startswith("Sources/Client/Holdfast/") else ""
+        text = DEFAULT_CLOSURE.sub("", (ROOT / file).read_text()) if file.startswith("Sources/Client/") else ""
         for call in PUBLIC_CALL.finditer(text):
             if lines.get(text.count("\n", 0, call.end()) + 1) == 0:
                 found.append(f"{Path(file).name} {call[1]}")

@@ -11,7 +11,7 @@ enum AmbientCheck {
         "LiveMigration", "ChildPrograms", "Workloads", "Age",
     ])
     /// The one place that waits in real time.
-    private static let clock = "Sources/Client/Holdfast/Client/HoldfastClock.swift"
+    private static let clock = "Sources/Client/ClientEngine/Configuration/HoldfastClock.swift"
 
     /// A child task is fine, and so is a type with the name `Task`.
     private static func uses(_ word: String, in line: Substring) -> Bool {

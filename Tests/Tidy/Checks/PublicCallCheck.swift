@@ -9,7 +9,7 @@ enum PublicCallCheck {
         "sleep(until:tolerance:) with tolerance": "the protocol `Clock` demands it, and it has no effect",
     ]
 
-    private static let library = "Sources/Client/Holdfast/"
+    private static let library = ["Sources/Client/Holdfast/", "Sources/Client/ClientEngine/"]
     private static let callers = [
         "Sources/Simulation/Workloads/", "Sources/Simulation/WholeRuns/", "Sources/Commands/",
     ]
@@ -54,7 +54,8 @@ enum PublicCallCheck {
     }
 
     static func declarations(in repository: Repository) -> [Declaration] {
-        repository.files.filter { $0.path.hasPrefix(library) && $0.code.holds("public ") }.flatMap { file in
+        repository.files.filter { library.contains(where: $0.path.hasPrefix) && $0.code.holds("public ") }.flatMap {
+            file in
             let tokens = Tokens(file.code)
             return tokens.all.indices.filter { tokens[$0] == "public" }.compactMap {
                 declaration(after: $0, in: tokens)

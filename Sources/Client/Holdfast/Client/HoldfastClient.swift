@@ -310,3 +310,8 @@ extension HoldfastClient {
 
     func revision(_ header: ResponseHeader?) -> Revision { Revision(header?.revision ?? 0) }
 }
+
+extension HoldfastClient {
+    /// Code that sleeps and measures time with this clock can be tested in a simulation.
+    public var clock: HoldfastClock { HoldfastClock() }
+}

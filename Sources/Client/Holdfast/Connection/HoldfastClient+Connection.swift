@@ -1,3 +1,5 @@
+package import HoldfastAPI
+
 extension HoldfastClient {
     /// The state of the connection to the cluster, now and after each change, until ``run()`` ends.
     ///
@@ -20,5 +22,33 @@ extension HoldfastClient {
     /// Whether any endpoint accepts a connection. A server that is paused, or speaks another protocol, accepts one too.
     package func acceptsConnections() async -> Bool {
         await withCheckedContinuation { continuation in runtime.probe { continuation.resume(returning: $0) } }
+    }
+}
+
+extension HoldfastClient {
+    /// The cluster to which most endpoints belong, for commands that then choose one member. Nil for etcd, for a
+    /// mirror, and if no endpoint responds quickly.
+    ///
+    /// - Throws: only if the endpoints belong to separate clusters.
+    package func clusterIdentity() async throws(HoldfastError) -> ClusterIdentity? {
+        var request = MigrationStatusRequest()
+        request.serializable = true
+        let time = min(configuration.requestTimeout, .seconds(2))
+        do throws(HoldfastError) {
+            return ClusterIdentity(try await read(.migrationStatus, request, attemptFor: time / 4, within: time))
+        } catch {
+            guard error.isOfOtherCluster else { return nil }
+            throw error
+        }
+    }
+}
+
+extension HoldfastClient {
+    /// Reads a page such as `/metrics` from the member at the first endpoint.
+    package func page(_ path: String) async throws(HoldfastError) -> [UInt8] {
+        let (results, continuation) = AsyncStream.makeStream(of: Result<[UInt8], HoldfastError>.self)
+        runtime.readPage(path) { continuation.yield($0) }
+        for await result in results { return try result.get() }
+        throw HoldfastError(.cancelled, .notApplied, "the task was cancelled")
     }
 }

@@ -38,7 +38,7 @@ extension HoldfastClient {
 
     fileprivate func namingHolders(_ error: HoldfastError, of wanted: Acquisition) async -> HoldfastError {
         guard error.isLockBusy, case .atMost(_, namesHolders: true) = wanted.patience else { return error }
-        var (name, holders) = (wanted.names.joined(separator: ", "), [LockRequest]())
+        var (name, holders) = (wanted.names.joined(separator: ", "), [ClientEngine.LockRequest]())
         for next in wanted.names where holders.isEmpty {
             holders = (try? await lockStatus(next).holders) ?? []
             if !holders.isEmpty { name = next }

@@ -1,23 +1,10 @@
-internal import EtcdAPI
 internal import HoldfastAPI
 
 /// Who holds a lock, and who waits for it.
 public struct LockStatus: Hashable, Sendable {
-    public var holders: [LockRequest]
+    public var holders: [ClientEngine.LockRequest]
     /// In the order in which they will get the lock. Holders and waiters together are the first 1,000 of the queue.
-    public var waiters: [LockRequest]
-}
-
-/// A client that holds a lock or waits for it.
-public struct LockRequest: Hashable, Sendable, CustomStringConvertible {
-    /// The client's description of itself. The library sends the host name and the process ID unless it is given a
-    /// label.
-    public var label: String
-    public var lease: LeaseID
-    /// The number of its fencing token.
-    public var token: Int64
-
-    public var description: String { label.isEmpty ? "lease \(lease)" : "\(label) (lease \(lease))" }
+    public var waiters: [ClientEngine.LockRequest]
 }
 
 extension HoldfastClient {
@@ -36,9 +23,10 @@ extension HoldfastClient {
         let entries = listing.locks.flatMap { lock in lock.entries.filter { !$0.broken && ($0.inherited || !lock.etcd) }
         }
         .sorted { $0.token < $1.token }
-        func requests(held: Bool) -> [LockRequest] {
+        func requests(held: Bool) -> [ClientEngine.LockRequest] {
             entries.filter { $0.held == held }.map {
-                LockRequest(label: String(decoding: $0.label, as: UTF8.self), lease: LeaseID($0.lease), token: $0.token)
+                ClientEngine.LockRequest(
+                    label: String(decoding: $0.label, as: UTF8.self), lease: LeaseID($0.lease), token: $0.token)
             }
         }
         return LockStatus(holders: requests(held: true), waiters: requests(held: false))
@@ -46,7 +34,9 @@ extension HoldfastClient {
 
     private func statusOfKeyLock(_ name: String) async throws(HoldfastError) -> LockStatus {
         let queue = try await ElectionCandidate.queue(of: Key(name), limit: 1_000, self).content.compactMap { entry in
-            entry.lease.map { LockRequest(label: entry.value.description, lease: $0, token: entry.created.number) }
+            entry.lease.map {
+                ClientEngine.LockRequest(label: entry.value.description, lease: $0, token: entry.created.number)
+            }
         }
         return LockStatus(holders: Array(queue.prefix(1)), waiters: Array(queue.dropFirst()))
     }

@@ -1,9 +1,9 @@
+internal import Synchronization
 internal import Bytes
 package import ChildPrograms
 internal import EtcdAPI
-package import Holdfast
+internal import Holdfast
 internal import LinuxSystem
-internal import Synchronization
 
 /// The client program: parses a command line, runs the command, and reports the result.
 public struct ClientProgram: Sendable {
@@ -153,14 +153,6 @@ public struct ClientProgram: Sendable {
         }
         return .failed
     }
-}
-
-/// An error that a command has met.
-package enum CommandEvent: Sendable {
-    /// A request of a command that goes on has failed. The command may continue.
-    case requestFailed(HoldfastError)
-    /// The command ends with this error. `cause` is the error of the cluster behind it, or the error itself.
-    case ended(any Error, cause: HoldfastError?)
 }
 
 extension ClientProgram {

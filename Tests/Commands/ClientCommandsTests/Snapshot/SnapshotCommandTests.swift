@@ -6,6 +6,7 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import CommandCore
 @testable import Coordination
 @testable import ServerCommands
 @testable import ServerConfiguration

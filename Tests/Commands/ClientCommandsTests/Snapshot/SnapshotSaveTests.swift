@@ -11,6 +11,7 @@ import TestKit
 import Testing
 
 @testable import ClientCommands
+@testable import OperatorCommands
 
 extension ServedCommands {
     @Suite struct SnapshotSaveTests {

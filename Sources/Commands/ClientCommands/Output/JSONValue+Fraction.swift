@@ -1,6 +1,0 @@
-internal import JSON
-
-extension JSONValue {
-    /// A number with this many decimal places.
-    static func fraction(_ number: Double, places: Int) -> Self { .decimal(DurationText.fixed(number, places: places)) }
-}
