@@ -295,7 +295,7 @@ let commands = inFolder(
             "KeyCommands",
             [
                 "Arguments", "Bytes", "ChildPrograms", "ClientCore", "CommandCore", "Coordination", "EtcdAPI",
-                "Holdfast", "HoldfastAPI", "JSON", "LinuxSystem", "MVCC", "Observability", "Protobuf",
+                "Holdfast", "HoldfastAPI", "JSON", "LinuxSystem", "MVCC", "Mirroring", "Observability", "Protobuf",
             ]
         ).optimisedForSize,
         module(

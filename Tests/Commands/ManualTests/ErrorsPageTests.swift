@@ -6,6 +6,7 @@ import JSONAPI
 import ManualTestKit
 import Testing
 
+@testable import CommandCore
 @testable import ClientCommands
 @testable import Services
 

@@ -8,6 +8,7 @@ import ManualTestKit
 import Protobuf
 import Testing
 
+@testable import ServiceCore
 @testable import ClientCommands
 @testable import LockCommands
 @testable import Coordination

@@ -8,6 +8,7 @@ import Replica
 import TestKit
 import Testing
 
+@testable import LockServices
 @testable import Services
 
 @Suite struct QueuesServiceTests {

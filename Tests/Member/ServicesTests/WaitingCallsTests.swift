@@ -8,6 +8,7 @@ import Replica
 import TestKit
 import Testing
 
+@testable import ServiceCore
 @testable import Services
 
 /// One call of each kind that waits, and each reason for which the host ends it.

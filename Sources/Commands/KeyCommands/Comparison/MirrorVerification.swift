@@ -1,11 +1,10 @@
-internal import CommandCore
+package import CommandCore
 internal import Holdfast
 internal import HoldfastAPI
-internal import KeyCommands
-internal import Mirroring
+package import Mirroring
 
 /// `mirror verify`: compares each page of the copy with the first site's keys at the revision of that page.
-struct MirrorVerification {
+package struct MirrorVerification {
     private struct CopiedKeys: RangeSource {
         var page: [RangeEntry]?
 
@@ -21,9 +20,9 @@ struct MirrorVerification {
     private var keys = 0
     private var lowestRevision = Int64.max
 
-    init(of copy: CopyReader, _ context: CommandContext) { (self.copy, output) = (copy, Verification(context)) }
+    package init(of copy: CopyReader, _ context: CommandContext) { (self.copy, output) = (copy, Verification(context)) }
 
-    mutating func run() async throws -> ExitCode {
+    package mutating func run() async throws -> ExitCode {
         for range in copy.ranges {
             var (rest, attempts) = (Optional(range), 1)
             while let next = rest {
