@@ -76,7 +76,8 @@ def test_from_4fde6936(lab: Lab) -> None:
         expect(f"{step}: the addition", ask(cluster, "add visits --request-id visit", program).strip(), "1")
         expect(f"{step}: the outcome", ask(cluster, "outcome order", program).split()[0], "applied")
         expect(f"{step}: the item", ask(cluster, "queue status orders", program).split(",")[0], "1 waiting")
-        versions = [re.findall(r'"version":"?(\d+)', ask(cluster, f"get {key} -w json")) for key in ["account", "order"]]
+        stored = [ask(cluster, f"get {key} -w json") for key in ["account", "order"]]
+        versions = [re.findall(r'"version":"?(\d+)', text) for text in stored]
         expect(f"{step}: the account and the order are written once", versions, [["1"], ["1"]])
 
     repeat("before", older.path)

@@ -22,7 +22,7 @@ public struct MemberRequirements: OptionSet, Hashable, Sendable {
     @inlinable public static var intactData: Self { Self(rawValue: 64) }
     /// A linearizable read precedes each call. For changes whose permission is not checked when they are applied.
     @inlinable public static var readFirst: Self { Self(rawValue: 128 | 512) }
-    /// The cluster has at least feature level 6. Calls wait for this, unless members of older releases hold the level back.
+    /// The cluster has at least feature level 7. Calls wait for this, unless members of older releases hold the level back.
     @inlinable public static var floor: Self { Self(rawValue: 256) }
     /// The member stores what the cluster commits: its disk is not full, and does not hang. Open streams end when it loses this.
     ///
