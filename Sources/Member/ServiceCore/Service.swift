@@ -1,6 +1,6 @@
 /// One gRPC service of a member. It owns everything that its calls need, and runs on the member's event loop.
 ///
-/// To add a service, write a type that conforms to this protocol and list it in `ServiceHost.allServices`.
+/// To add a service, write a type that conforms to this protocol and list it in `ServiceHost+All.swift`.
 ///
 ///     one request:       route ─► … ─► call.respond │ call.fail
 ///     several requests:  route ─► message … ─► halfClosed ─► call.finish │ call.fail
