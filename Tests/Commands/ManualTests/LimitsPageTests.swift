@@ -223,7 +223,7 @@ import Testing
     }
 
     private func names() throws -> [[String]] {
-        let conflicts = try constant("collisionsMax", in: "Unique/PolicyChange")
+        let conflicts = try constant("collisionsMax", in: "PolicyChange")
         return [
             ["name of a namespace", bytes(UniqueLimits.namespaceBytesMax)],
             ["a unique name, before and after it is normalized", bytes(UniqueLimits.valueBytesMax)],
@@ -241,7 +241,7 @@ import Testing
     }
 
     private func partitions() throws -> [[String]] {
-        let reports = try constant("bytesPerSecondMax", in: "Partitions/LoadTracker")
+        let reports = try constant("bytesPerSecondMax", in: "LoadTracker")
         let round = PartitionLimits.roundSeconds
         return [
             ["partitions of a group", count(PartitionLimits.partitionsMax)],
