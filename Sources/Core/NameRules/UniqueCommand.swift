@@ -3,7 +3,7 @@ public import Registries
 public import TopicRules
 
 /// A request to the registry of unique names.
-public enum UniqueCommand: Hashable, Sendable {
+public enum UniqueCommand: Equatable, Sendable {
     /// Executes all steps, or none. The error names every step that cannot be executed.
     case change([ClaimStep])
     /// Like `change`, for clients that read the outcome from a topic: a ``ClaimsOutcome`` there contains what was done,

@@ -2,7 +2,7 @@ public import MVCC
 package import Registries
 
 /// A request to a partition group.
-public struct PartitionCommand: Hashable, Sendable {
+public struct PartitionCommand: Equatable, Sendable {
     public enum Action: Hashable, Sendable {
         /// Creates the group, or replaces its settings. The number of initial partitions and their boundaries never change.
         case configure(PartitionSettings)

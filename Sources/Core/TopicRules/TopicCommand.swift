@@ -1,5 +1,5 @@
 /// A request to a topic.
-public enum TopicCommand: Hashable, Sendable {
+public enum TopicCommand: Equatable, Sendable {
     /// Creates the topic, or replaces its retention.
     case configure(Topic, TopicRetention)
     /// Creates the topic, or changes some of its limits.

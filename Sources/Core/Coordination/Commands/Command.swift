@@ -3,7 +3,7 @@ public import MVCC
 /// One change of the replicated state, as a log entry contains it.
 ///
 /// Large and rare cases are `indirect`: each copy of a put has the size of the largest case.
-public enum Command: Hashable, Sendable {
+public enum Command: Equatable, Sendable {
     case put(PutOperation)
     case deleteRange(DeleteRangeOperation)
     case transaction(Transaction)

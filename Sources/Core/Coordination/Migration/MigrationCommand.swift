@@ -2,7 +2,7 @@ internal import Bytes
 public import MVCC
 
 /// A command of `holdfast migrate`, which copies a running etcd into a new cluster, or of `holdfast mirror`, which keeps such a copy up to date.
-public enum MigrationCommand: Hashable, Sendable {
+public enum MigrationCommand: Equatable, Sendable {
     /// Begins a migration from the etcd cluster with this ID, or takes it over. Steps of earlier attempts are rejected from here on.
     case claim(source: UInt64)
     /// The steps of an attempt are numbered from 1. A step that was applied before changes nothing.

@@ -3,7 +3,7 @@ internal import MVCC
 internal import OldRules
 
 /// An operator's change of the rules for a part of the store.
-public enum PolicyCommand: Hashable, Sendable {
+public enum PolicyCommand: Equatable, Sendable {
     case audit(AuditSettings)
     /// Sets all limits of a quota. One without limits is deleted.
     case quota(Quota)

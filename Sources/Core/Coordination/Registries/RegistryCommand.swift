@@ -2,7 +2,7 @@ internal import Bytes
 public import MVCC
 
 /// A client's request to a registry. Registries are the parts of the ``SystemKeyspace``, which change only by their own rules.
-public enum RegistryCommand: Hashable, Sendable {
+public enum RegistryCommand: Equatable, Sendable {
     /// Changes a user's key, but is decided like a registry's command.
     case key(KeyCommand)
     case fence(FenceAdvance)
@@ -26,7 +26,7 @@ public enum RegistryOutput: Hashable, Sendable {
 }
 
 /// The result of a ``Command/registry(_:_:)``.
-public struct RegistryResult: Hashable, Sendable {
+public struct RegistryResult: Equatable, Sendable {
     /// Nil if the conditions of the client's transaction were false. The registry then did nothing.
     public var result: RegistryOutput?
     /// The result of the client's transaction, if there was one.

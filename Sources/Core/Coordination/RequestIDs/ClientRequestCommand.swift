@@ -11,7 +11,7 @@ public enum ClientRequestCommand: Hashable, Sendable {
 }
 
 /// The result of a ``ClientRequestCommand``.
-public enum ClientRequestResult: Hashable, Sendable {
+public enum ClientRequestResult: Equatable, Sendable {
     case opened(client: UInt64)
     /// Whether the client existed.
     case closed(Bool)
@@ -19,7 +19,7 @@ public enum ClientRequestResult: Hashable, Sendable {
 }
 
 /// What happened to a request.
-public indirect enum ClientRequestOutcome: Hashable, Sendable {
+public indirect enum ClientRequestOutcome: Equatable, Sendable {
     /// It was executed, with this result. `isWhole` says whether the complete result was stored.
     case applied(Result<CommandResult, StoreError>, revision: Revision, isWhole: Bool)
     /// It was not executed, and will not be.

@@ -2,9 +2,9 @@ internal import Bytes
 internal import MVCC
 
 /// What is stored of a request: enough to recognise it, and to return the same result again.
-struct ClientRequestRecord: Hashable, Sendable {
+struct ClientRequestRecord: Equatable, Sendable {
     /// The stored result, as ``CachedResult`` encodes it.
-    enum CommandResult: Hashable, Sendable {
+    enum CommandResult: Equatable, Sendable {
         /// A whole result of more than ``InlineBytes/countMax`` bytes.
         case whole([UInt8])
         case inline(InlineBytes)

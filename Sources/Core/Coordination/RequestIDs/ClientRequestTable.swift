@@ -24,7 +24,7 @@ public struct ClientRequestTable: Sendable {
     private var expiring = DeadlineHeap<OperationName>()
 
     /// What the table knows about a request before it is executed.
-    enum Recollection: Hashable, Sendable {
+    enum Recollection: Equatable, Sendable {
         case unknown
         case executed(ClientRequestRecord)
         case rejected(RegistryError)

@@ -14,7 +14,7 @@ struct OperationName: ShardedKey {
 }
 
 /// A named request that was executed, until it expires. Several users can use the same name independently.
-struct NamedOperation: Hashable, Sendable {
+struct NamedOperation: Equatable, Sendable {
     /// Empty if the request was executed while authentication was off.
     var user: UserName
     var expires: UInt64

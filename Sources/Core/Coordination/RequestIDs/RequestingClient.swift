@@ -1,6 +1,6 @@
 /// A client with an issued ID, and its latest requests.
 struct RequestingClient: Sendable {
-    struct Numbered: Hashable, Sendable {
+    struct Numbered: Equatable, Sendable {
         var sequence: UInt64
         var record: ClientRequestRecord
     }

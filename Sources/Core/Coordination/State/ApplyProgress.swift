@@ -1,5 +1,5 @@
 /// How far an entry has been applied.
-public enum ApplyProgress: Hashable, Sendable {
+public enum ApplyProgress: Equatable, Sendable {
     case done(Outcome)
     /// The budget is used up. None of the entry's changes are visible yet; `continueApply` continues it.
     case unfinished

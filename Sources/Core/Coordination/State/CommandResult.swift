@@ -1,7 +1,7 @@
 public import MVCC
 
 /// The result of a ``Command``, if the store returned no error. Large and rare cases are `indirect`, as in ``Command``.
-public enum CommandResult: Hashable, Sendable {
+public enum CommandResult: Equatable, Sendable {
     case put(PutResult)
     case deleteRange(DeleteResult)
     case transaction(TransactionResult)

@@ -1,7 +1,7 @@
 public import MVCC
 
 /// The result of an entry, with everything that it changed.
-public struct Outcome: Hashable, Sendable {
+public struct Outcome: Equatable, Sendable {
     /// The result. An error is a result too: it is the same on every member, and the entry counts as applied.
     public var result: Result<CommandResult, StoreError>
     /// The revision of the store after the entry, for the header of the response.

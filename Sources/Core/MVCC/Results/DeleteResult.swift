@@ -1,4 +1,4 @@
-public struct DeleteResult: Hashable, Sendable {
+public struct DeleteResult: Equatable, Sendable {
     public var deleted: Int64
     /// The deleted versions in order of keys, if they were requested.
     public var found: FoundKeys

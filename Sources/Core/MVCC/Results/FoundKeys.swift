@@ -22,10 +22,10 @@ public enum FoundKeys: Sendable {
     }
 }
 
-extension FoundKeys: Hashable {
+extension FoundKeys: Equatable {
+    /// Not inlined, because each result that contains keys would get a copy of the deferred read.
+    @inline(never)
     public static func == (a: Self, b: Self) -> Bool { a.all == b.all }
-
-    public func hash(into hasher: inout Hasher) { hasher.combine(all) }
 }
 
 /// How much a result has read.

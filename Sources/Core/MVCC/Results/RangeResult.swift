@@ -1,5 +1,5 @@
 /// The result of a ``RangeQuery``.
-public struct RangeResult: Hashable, Sendable {
+public struct RangeResult: Equatable, Sendable {
     public var found: FoundKeys
     /// Whether the limit excluded keys.
     public var more: Bool

@@ -1,4 +1,4 @@
-public struct TransactionResult: Hashable, Sendable {
+public struct TransactionResult: Equatable, Sendable {
     /// Whether all comparisons held, so that `success` was executed.
     public var succeeded: Bool
     private var list: [OperationResult] = []
@@ -40,18 +40,13 @@ public struct TransactionResult: Hashable, Sendable {
     }
 
     public static func == (a: Self, b: Self) -> Bool { a.succeeded == b.succeeded && a.results == b.results }
-
-    public func hash(into hasher: inout Hasher) {
-        hasher.combine(succeeded)
-        hasher.combine(results)
-    }
 }
 
 /// The result of one operation of a transaction.
 ///
 /// `revision` is for the operation's own header: the store's revision after the operation, which is one higher than before the transaction as soon as
 /// anything has changed. etcd leaves it at 0 for a nested transaction.
-public enum OperationResult: Hashable, Sendable {
+public enum OperationResult: Equatable, Sendable {
     case range(RangeResult, revision: Revision)
     case put(PutResult, revision: Revision)
     case deleteRange(DeleteResult, revision: Revision)

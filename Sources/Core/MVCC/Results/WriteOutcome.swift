@@ -1,5 +1,5 @@
 /// The complete outcome of a ``WriteRequest``.
-public struct WriteOutcome: Hashable, Sendable {
+public struct WriteOutcome: Equatable, Sendable {
     public var result: Result<WriteResult, StoreError>
     /// The store's revision after the request, for the response header.
     public var revision: Revision

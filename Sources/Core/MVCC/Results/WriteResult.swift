@@ -1,5 +1,5 @@
 /// The result of a successful ``WriteRequest``.
-public enum WriteResult: Hashable, Sendable {
+public enum WriteResult: Equatable, Sendable {
     case put(PutResult)
     case deleteRange(DeleteResult)
     case transaction(TransactionResult)

@@ -2,7 +2,7 @@ internal import Bytes
 public import MVCC
 
 /// A request to a fenced lock.
-public enum FencedLockCommand: Hashable, Sendable {
+public enum FencedLockCommand: Equatable, Sendable {
     /// Adds an entry for a lease. A lease has at most one entry in a queue: a retry returns the existing one.
     case acquire(FencedLockRequest)
     /// Removes the entry with this token, whether it holds the lock or waits.

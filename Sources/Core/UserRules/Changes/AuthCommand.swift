@@ -4,7 +4,7 @@ public import Registries
 
 /// A change of users, roles, permissions or auth tokens. It contains hashes of passwords and digests of auth tokens, so
 /// the log holds no secrets.
-public enum AuthCommand: Hashable, Sendable {
+public enum AuthCommand: Equatable, Sendable {
     case enable
     case disable
     case addUser(UserName, AuthUser.Credential)
