@@ -5,6 +5,7 @@ UPGRADE = "System/operations/upgrade.py"
 # The file below Tests, and the text with which the test begins.
 IN_OTHER_TESTS = {
     "below `Sources/HoldfastAPI`": ("System/applications/registries/suite.py", "def test_manual_clients("),
+    "waits for a lock or an election": ("Member/ServicesTests/WaitingCallsTests.swift", "ends every wait`("),
     "the members run 0.3.0": (UPGRADE, "def test_two_releases_behind("),
     "to 0.4.0 is not finished": (UPGRADE, "def test_unfinished_upgrade_to_4fde6936("),
     "a client before the members": (UPGRADE, "def test_client_before_the_members("),
