@@ -61,7 +61,7 @@ public struct ClaimStep: Hashable, Sendable {
     public var options: Options = []
 
     /// Whether it needs ``OldFeature/nameRules``.
-    var isOfNameRules: Bool { if case .blockAsWritten = action { true } else { !options.isEmpty } }
+    package var isOfNameRules: Bool { if case .blockAsWritten = action { true } else { !options.isEmpty } }
 
     public init(_ name: ClaimName, policy: UInt64, owner: [UInt8], token: Int64 = 0, _ action: Action) {
         self.name = name

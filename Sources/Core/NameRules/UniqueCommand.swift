@@ -30,21 +30,6 @@ public enum UniqueCommand: Equatable, Sendable {
     case convert(namespace: [UInt8], count: Int)
     /// Deletes a namespace. Unless it is forced, there must be no claims and blocks.
     case remove(namespace: [UInt8], isForced: Bool)
-
-    /// The kind of entry, which determines the feature level that the command needs.
-    package var kind: CommandFormat.Kind {
-        switch self {
-        case .change(let steps), .submit(let steps, _):
-            steps.contains(where: \.isOfNameRules)
-                ? .nameRules : steps.contains { !$0.lookalikes.isEmpty } ? .unicodeNames : .unique
-        case .define(let definition):
-            definition.namespace.policy.steps.isDisjoint(with: [.unicode, .lookalike]) ? .unique : .unicodeNames
-        case .index: .unicodeNames
-        case .update: .namespaceUpdate
-        case .allocate, .standStill: .unique
-        case .redefine, .resume, .convert, .remove: .nameRules
-        }
-    }
 }
 
 /// The new definition of a namespace.

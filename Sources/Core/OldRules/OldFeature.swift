@@ -2,6 +2,7 @@
 ///
 /// No member serves clients below the floor, but logs that were written there must replay bit for bit. The type is internal, so that no other
 /// module can ask for these features.
+@usableFromInline
 package enum OldFeature {
     /// An approved plan stores the previous owners of the partitions, for a rollback.
     case partitionRollback
@@ -75,6 +76,7 @@ package enum OldFeature {
     /// A takeover that undoes a part of a revision gives the keys their old revisions and versions, not only their old values.
     case takeoverKeepsRevisions
 
+    @inlinable
     package var level: UInt32 {
         switch self {
         case .partitionRollback: 4

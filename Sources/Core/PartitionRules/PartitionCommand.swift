@@ -1,5 +1,5 @@
 public import MVCC
-package import Registries
+internal import Registries
 
 /// A request to a partition group.
 public struct PartitionCommand: Equatable, Sendable {
@@ -40,22 +40,6 @@ public struct PartitionCommand: Equatable, Sendable {
     package var subject: [UInt8] { PartitionKeys(group).prefix }
 
     package var isOfLeader: Bool { if case .propose = action { true } else { false } }
-
-    /// It determines the feature level that the command needs.
-    package var kind: CommandFormat.Kind {
-        switch action {
-        case _ where consumes != nil: .consumerJoin
-        case .configure(let settings): settings.assignor == .load ? .partitionLoad : .partitions
-        case .join(let member, _) where !member.process.isEmpty, .succeed(let member, _) where !member.process.isEmpty:
-            .partitionUpdate
-        case .join(let member, _):
-            member.isAway ? .partitionSuccessor : member.knowsRanges ? .partitionLoad : .partitions
-        case .update: .partitionUpdate
-        case .succeed: .partitionSuccessor
-        case .propose: .partitionLoad
-        case .remove, .release, .leave, .decide: .partitions
-        }
-    }
 
     package var joining: PartitionMember? {
         switch action {

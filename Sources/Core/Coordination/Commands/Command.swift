@@ -75,8 +75,3 @@ public enum Command: Equatable, Sendable {
     /// The feature level of every cluster before its first entry. It never changes, because logs are read again from their first entry.
     public static let firstFeatureLevel: UInt32 = 1
 }
-
-extension CommandFormat {
-    /// The highest level that introduced a kind.
-    static let newestKindLevel = Kind.allCases.map(featureLevel).max() ?? Command.firstFeatureLevel
-}

@@ -24,7 +24,7 @@ public struct EtcdLockQueue: Hashable, Sendable {
         name = Array(key[..<slash])
     }
 
-    @inline(__always)
+    @inlinable @inline(__always)
     package static func isEntry(_ key: [UInt8], of lease: LeaseID) -> Bool {
         lease != .none && slash(in: key, before: lease) != nil
     }
@@ -44,7 +44,8 @@ public struct EtcdLockQueue: Hashable, Sendable {
     }
 
     /// It compares digit by digit, because it runs for each write with a lease.
-    private static func slash(in key: [UInt8], before lease: LeaseID) -> Int? {
+    @usableFromInline
+    static func slash(in key: [UInt8], before lease: LeaseID) -> Int? {
         var (rest, end) = (lease.rawValue.magnitude, key.count)
         while rest > 0 {
             let digit = UInt8(rest & 15)

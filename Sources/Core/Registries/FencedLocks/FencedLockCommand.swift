@@ -26,14 +26,6 @@ public enum FencedLockCommand: Equatable, Sendable {
         }
     }
 
-    package var kind: CommandFormat.Kind {
-        switch self {
-        case .acquire, .release: .hold
-        case .keep: .keepLock
-        case .take, .leave, .clearElection: .oneLock
-        }
-    }
-
     /// The lease for which the command adds entries, and their lock delay.
     package var entering: (lease: LeaseID, delayMilliseconds: UInt64)? {
         switch self {

@@ -3,7 +3,7 @@ public enum FencedLockLimits {
     public static let nameBytesMax = 1_024
     public static let labelBytesMax = 1_024
     /// Locks that one request takes: as many as a write can have tokens.
-    public static let namesMax = Conditions.fencesMax
+    public static let namesMax = Fence.countMax
     /// Entries in the queue of one lock, including holders.
     public static let placesMax = 10_000
     /// Entries of one lease in all locks and elections. One log entry ends them all, and begins their delays.

@@ -1,4 +1,4 @@
-package import MVCC
+public import MVCC
 
 /// The ``LockRecord`` of each name. Every log entry that changes a queue updates its record, whichever client has sent
 /// it.
@@ -59,7 +59,7 @@ public struct LockTable: Sendable {
     package var hasInheritedKeys: Bool { records.values.contains { !$0.inheritedKeys.isEmpty } }
 
     /// Whether a change of a user's key may affect a queue. Returns quickly for unrelated keys.
-    @inline(__always)
+    @inlinable @inline(__always)
     package func concerns(_ change: ChangeSummary, of key: [UInt8]) -> Bool {
         if let lease = change.current?.lease, EtcdLockQueue.isEntry(key, of: lease) { return true }
         if let lease = change.previous?.lease, EtcdLockQueue.isEntry(key, of: lease) { return true }

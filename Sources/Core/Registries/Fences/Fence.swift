@@ -18,6 +18,9 @@ public struct Fence: Hashable, Sendable {
         case item(mark: [UInt8])
     }
 
+    /// The most fences that one write can carry.
+    package static let countMax = 16
+
     public var resource: Resource
     public var token: Int64
 

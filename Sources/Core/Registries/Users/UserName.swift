@@ -13,6 +13,9 @@ public struct UserName: Hashable, Comparable, Sendable {
     /// The user that must exist before authentication can be enabled.
     public static let root = UserName("root")
 
+    @inlinable
+    public static func == (a: Self, b: Self) -> Bool { a.utf8 == b.utf8 }
+
     public func hash(into hasher: inout Hasher) { utf8.withUnsafeBytes { hasher.combine(bytes: $0) } }
 
     public static func < (a: Self, b: Self) -> Bool { KeyRange.precedes(a.utf8, b.utf8) }

@@ -1,30 +1,9 @@
-internal import Bytes
+package import Bytes
 internal import MVCC
 package import Registries
 
 /// Encodes changes of users, roles and auth tokens, for commands and for snapshots.
 extension AuthCommand {
-    package var kind: CommandFormat.Kind {
-        switch self {
-        case .enable: .authEnable
-        case .disable: .authDisable
-        case .addUser: .authAddUser
-        case .deleteUser: .authDeleteUser
-        case .changePassword: .authChangePassword
-        case .grantRole: .authGrantRole
-        case .revokeRole: .authRevokeRole
-        case .addRole: .authAddRole
-        case .deleteRole: .authDeleteRole
-        case .grantPermission: .authGrantPermission
-        case .revokePermission: .authRevokePermission
-        case .authenticate: .authAuthenticate
-        case .extendToken: .authExtendToken
-        case .revokeCertificate: .revokeCertificate
-        case .acceptCertificate: .acceptCertificate
-        case .noteCertificate: .noteCertificate
-        }
-    }
-
     package func encodeBody(to bytes: inout [UInt8]) {
         switch self {
         case .enable, .disable: break
@@ -93,52 +72,6 @@ extension [UInt8] {
 }
 
 extension CommandReader {
-    /// Reads the body of a command that is an ``AuthCommand``; nil for other kinds.
-    package mutating func authCommand(of kind: CommandFormat.Kind) throws(Malformed) -> AuthCommand? {
-        switch kind {
-        case .authEnable: return .enable
-        case .authDisable: return .disable
-        case .authAddUser: return .addUser(try userName(), try credential())
-        case .authDeleteUser: return .deleteUser(try userName())
-        case .authChangePassword: return .changePassword(try userName(), hash: try bytes())
-        case .authGrantRole:
-            let user = try userName()
-            return .grantRole(try roleName(), to: user)
-        case .authRevokeRole:
-            let user = try userName()
-            return .revokeRole(try roleName(), from: user)
-        case .authAddRole: return .addRole(try roleName())
-        case .authDeleteRole: return .deleteRole(try roleName())
-        case .authGrantPermission:
-            let role = try roleName()
-            return .grantPermission(try permission(), to: role)
-        case .authRevokePermission:
-            let role = try roleName()
-            return .revokePermission(try range(), from: role)
-        case .authAuthenticate:
-            let (user, checked) = (try userName(), AuthRevision(try varint()))
-            guard try flags(1) != 0 else { return .authenticate(user, checkedAt: checked, nil) }
-            return .authenticate(
-                user, checkedAt: checked, AuthCommand.NewToken(digest: try digest(), lifetime: try varint()))
-        case .authExtendToken: return .extendToken(try digest())
-        case .revokeCertificate: return .revokeCertificate(try UserCertificate(&self))
-        case .acceptCertificate: return .acceptCertificate(try UserCertificate(&self))
-        case .noteCertificate: return .noteCertificate(try UserCertificate(&self))
-        case .pledgeVote, .certified, .memberRequest, .key: return nil
-        case .put, .deleteRange, .transaction, .compact, .publish, .raiseFeatureLevel, .authorised, .grantLease,
-            .revokeLease, .renewLeases, .expireLeases, .deferLeases, .stamp, .timeOfDay, .batch, .alarm, .checkpoint,
-            .compareStates,
-            .compactByItself, .conditional, .openOperations, .closeOperations, .settleOperation, .migration, .policy,
-            .attributed, .reclaim, .fence,
-            .hold, .topic, .consumerJoin, .batchCommit, .erase, .eraseMessage,
-            .unique:
-            return nil
-        case .partitions, .unicodeNames, .partitionLoad, .keepLock, .partitionSuccessor, .nameRules, .reclaimKeys,
-            .topicUpdate, .partitionUpdate, .quotaUpdate, .namespaceUpdate, .breakLease, .oneLock, .deadline:
-            return nil
-        }
-    }
-
     mutating func user() throws(Malformed) -> AuthUser {
         var user = AuthUser(try userName(), try credential())
         for _ in 0..<(try varint()) { user.roles.append(try roleName()) }
@@ -156,22 +89,22 @@ extension CommandReader {
         return AuthRole(name, permissions: permissions)
     }
 
-    mutating func userName() throws(Malformed) -> UserName { UserName(utf8: try bytes()) }
+    package mutating func userName() throws(Malformed) -> UserName { UserName(utf8: try bytes()) }
 
-    mutating func roleName() throws(Malformed) -> RoleName { RoleName(utf8: try bytes()) }
+    package mutating func roleName() throws(Malformed) -> RoleName { RoleName(utf8: try bytes()) }
 
-    mutating func digest() throws(Malformed) -> SHA256Digest {
+    package mutating func digest() throws(Malformed) -> SHA256Digest {
         guard let bytes = cursor.readBytes(SHA256Digest.byteCount), let digest = SHA256Digest(bytes) else {
             throw Malformed()
         }
         return digest
     }
 
-    private mutating func credential() throws(Malformed) -> AuthUser.Credential {
+    package mutating func credential() throws(Malformed) -> AuthUser.Credential {
         try flags(1) == 0 ? .noPassword : .password(hash: try bytes())
     }
 
-    private mutating func permission() throws(Malformed) -> KeyPermission {
+    package mutating func permission() throws(Malformed) -> KeyPermission {
         guard let access = KeyPermission.Access(rawValue: try byte()) else { throw Malformed() }
         return KeyPermission(access, try range())
     }

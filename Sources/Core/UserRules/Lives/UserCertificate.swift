@@ -23,7 +23,7 @@ public struct UserCertificate: Hashable, Sendable {
         for number in [key, validity.begins, validity.ends, holder] { bytes.appendVarint(number) }
     }
 
-    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+    package init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         (user, key, validity) = (try reader.userName(), try reader.varint(), try CertificateValidity(&reader))
         holder = try reader.varint()
         guard key != 0 else { throw CommandReader.Malformed() }
@@ -56,7 +56,7 @@ public struct CertificateValidity: Hashable, Sendable {
         self.ends = min(UInt64(clamping: ends), Self.secondsMax)
     }
 
-    init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
+    package init(_ reader: inout CommandReader) throws(CommandReader.Malformed) {
         (begins, ends) = (try reader.unixSeconds(), try reader.unixSeconds())
     }
 }

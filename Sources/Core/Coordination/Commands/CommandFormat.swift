@@ -1,8 +1,8 @@
 /// The format of a command: kind (1 byte) · version of the kind (1 byte) · body.
 ///
 /// Integers are varints. Byte strings follow their length. Flags of one byte determine which optional fields follow.
-package enum CommandFormat {
-    package enum Kind: UInt8, CaseIterable {
+enum CommandFormat {
+    enum Kind: UInt8, CaseIterable {
         case put = 1
         case deleteRange = 2
         case transaction = 3
@@ -83,14 +83,14 @@ package enum CommandFormat {
         case eraseMessage = 83
     }
 
-    package enum OperationKind: UInt8 {
+    enum OperationKind: UInt8 {
         case range = 1
         case put = 2
         case deleteRange = 3
         case transaction = 4
     }
 
-    package enum TargetKind: UInt8 {
+    enum TargetKind: UInt8 {
         case version = 0
         case created = 1
         case modified = 2
@@ -98,7 +98,7 @@ package enum CommandFormat {
         case lease = 4
     }
 
-    package static func version(of kind: Kind) -> UInt8 {
+    static func version(of kind: Kind) -> UInt8 {
         switch kind {
         case .publish: 2
         case .put, .deleteRange, .transaction, .compact, .raiseFeatureLevel, .grantLease, .revokeLease, .renewLeases,
@@ -116,7 +116,7 @@ package enum CommandFormat {
     }
 
     /// The feature level that introduced a kind. The kind may be logged once the cluster has that level, because every member then knows it.
-    package static func featureLevel(of kind: Kind) -> UInt32 {
+    static func featureLevel(of kind: Kind) -> UInt32 {
         switch kind {
         case .put, .deleteRange, .transaction, .compact, .publish, .raiseFeatureLevel, .grantLease, .revokeLease,
             .renewLeases, .expireLeases, .deferLeases, .stamp, .alarm, .checkpoint, .compareStates, .compactByItself,
@@ -141,24 +141,27 @@ package enum CommandFormat {
         }
     }
 
-    package enum PutFlags {
-        package static let returnsPrevious: UInt8 = 1
-        package static let ignoresValue: UInt8 = 2
-        package static let ignoresLease: UInt8 = 4
-        package static let hasLease: UInt8 = 8
-        package static let all: UInt8 = 15
+    /// The highest level that introduced a kind.
+    static let newestKindLevel = Kind.allCases.map(featureLevel).max() ?? Command.firstFeatureLevel
+
+    enum PutFlags {
+        static let returnsPrevious: UInt8 = 1
+        static let ignoresValue: UInt8 = 2
+        static let ignoresLease: UInt8 = 4
+        static let hasLease: UInt8 = 8
+        static let all: UInt8 = 15
     }
 
-    package enum RangeFlags {
-        package static let serializable: UInt8 = 1
-        package static let keysOnly: UInt8 = 2
-        package static let countOnly: UInt8 = 4
-        package static let hasLimit: UInt8 = 8
-        package static let hasRevision: UInt8 = 16
+    enum RangeFlags {
+        static let serializable: UInt8 = 1
+        static let keysOnly: UInt8 = 2
+        static let countOnly: UInt8 = 4
+        static let hasLimit: UInt8 = 8
+        static let hasRevision: UInt8 = 16
         /// Order and target follow.
-        package static let hasOrdering: UInt8 = 32
+        static let hasOrdering: UInt8 = 32
         /// The four revision limits follow.
-        package static let hasFilters: UInt8 = 64
-        package static let all: UInt8 = 127
+        static let hasFilters: UInt8 = 64
+        static let all: UInt8 = 127
     }
 }

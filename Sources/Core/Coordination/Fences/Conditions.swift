@@ -1,7 +1,7 @@
 /// Conditions for a client's write: it was not executed before, and its fencing tokens are still valid.
 public struct Conditions: Hashable, Sendable {
     /// The maximum number of fences.
-    public static let fencesMax = 16
+    public static let fencesMax = Fence.countMax
 
     /// The request ID, under which the write is executed at most once.
     public var operation: ClientRequestID?
