@@ -127,11 +127,10 @@ import Testing
     func `leftovers are deleted on request, and marks only with a retry`(discards: Bool) throws {
         let counts = (UInt64(1)...100).map { "q.attempts/\(id($0))" }
         try put(counts + ["q/\(id(101))", "q.taken/\(id(101))", "q.attempts/failed/\(id(102))"])
-        var request = RetryItemRequest()
+        var request = CleanQueueRequest()
         request.queue = queue
-        request.leftovers = true
-        request.discard = discards
-        expectTrue((try response(to: begin(.queuesRetry, request)) as ChangeItemResponse).succeeded)
+        request.marks = !discards
+        expectTrue((try response(to: begin(.queuesClean, request)) as ChangeItemResponse).succeeded)
         expectEqual(member.host.node.state.view.keyCount, discards ? 2 : 1)
     }
 

@@ -123,6 +123,7 @@ enum SampleRequests {
         .queuesFinish: #"{"queue":"dA==","action":"COMPLETE","id":"YQ==","token":2,"mark":"\#(mark)"}"#,
         .queuesStatus: #"{"queue":"dA=="}"#,
         .queuesFailed: #"{"queue":"dA=="}"#,
+        .queuesClean: #"{"queue":"dA=="}"#,
         .queuesRetry: #"{"queue":"dA==","id":"YQ=="}"#,
         .topicsConfigure: #"{"topic":"other"}"#,
         .topicsUpdate: #"{"topic":"events","messages":5,"clear":["bytes"]}"#,

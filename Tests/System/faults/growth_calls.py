@@ -398,6 +398,7 @@ def queue_items(bench: Bench, count: int) -> None:
     bench.measure("Queues/Status", LINEAR, queue)
     bench.measure("Queues/Failed", CONSTANT, queue, times=5)
     bench.measure("Queues/Retry", CONSTANT, item)
+    bench.measure("Queues/Clean", LINEAR, queue)
 
 
 SUBJECTS = [

@@ -135,6 +135,7 @@ extension AnyMethod {
         queuesStatus,
         queuesFailed,
         queuesRetry,
+        queuesClean,
         healthCheck,
         healthWatch,
         reflection,

@@ -242,11 +242,6 @@ public struct RetryItemRequest: DescribedMessage {
     /// That of the listed failure; 0 for any.
     public var revision: Int64 = 0
     public var discard: Bool = false
-    /// In place of id: deletes the attempt counts of items that no longer exist.
-    /// Without discard it also deletes the marks that have no lease, so that their items come back.
-    public var leftovers: Bool = false
-    /// With leftovers: as in the request to Take.
-    public var ownIDs: Bool = false
 
     public init() {}
 
@@ -256,8 +251,23 @@ public struct RetryItemRequest: DescribedMessage {
         .bytes(2, "id", \.id),
         .int64(3, "revision", \.revision),
         .bool(4, "discard", \.discard),
-        .bool(5, "leftovers", \.leftovers),
-        .bool(6, "own_ids", \.ownIDs),
+    ]
+}
+
+public struct CleanQueueRequest: DescribedMessage {
+    public var queue: [UInt8] = []
+    /// As in the request to Take.
+    public var ownIDs: Bool = false
+    /// Whether to delete the marks that have no lease too, so that their items come back.
+    public var marks: Bool = false
+
+    public init() {}
+
+    public static let name = "holdfast.v1.CleanQueueRequest"
+    public static let fields: MessageFields<Self> = [
+        .bytes(1, "queue", \.queue),
+        .bool(2, "own_ids", \.ownIDs),
+        .bool(3, "marks", \.marks),
     ]
 }
 
@@ -287,6 +297,10 @@ extension AnyMethod {
     public static let queuesRetry = Method<RetryItemRequest, ChangeItemResponse>(
         "/holdfast.v1.Queues/Retry", .unary, json: .standard, page: .none,
         access: .byContents, effect: .conditionalWrite, needs: [.write])
+    /// Deletes the attempt counts of items that no longer exist.
+    public static let queuesClean = Method<CleanQueueRequest, ChangeItemResponse>(
+        "/holdfast.v1.Queues/Clean", .unary, json: .standard, page: .none,
+        access: .byContents, effect: .conditionalWrite, needs: [.write])
 }
 
 extension APISchema {
@@ -302,5 +316,6 @@ extension APISchema {
         FailedItemsResponse.descriptor,
         ListedFailure.descriptor,
         RetryItemRequest.descriptor,
+        CleanQueueRequest.descriptor,
     ]
 }

@@ -63,12 +63,11 @@ extension WorkQueue {
             }
             request.from = page.next
         } while !request.from.isEmpty
-        var leftovers = RetryItemRequest()
-        leftovers.queue = request.queue
-        leftovers.ownIDs = hasOwnIDs
-        leftovers.leftovers = true
-        leftovers.discard = !retrying
-        _ = try await client.write(.queuesRetry, leftovers)
+        var cleaning = CleanQueueRequest()
+        cleaning.queue = request.queue
+        cleaning.ownIDs = hasOwnIDs
+        cleaning.marks = retrying
+        _ = try await client.write(.queuesClean, cleaning)
     }
 
     /// - Parameter revision: 0 for any failure with this ID.

@@ -30,6 +30,7 @@ package final class QueuesService: Service {
     package var routes: [Route] {
         [
             Route(.queuesTake, take), Route(.queuesFinish, finish), Route(.queuesRetry, retry),
+            Route(.queuesClean, clean),
             Route(.queuesWait) { [self] request, call throws(RequestError) in
                 member.read(call) { [unowned self] () throws(RequestError) in try wait(request, call) }
             },
@@ -263,7 +264,6 @@ package final class QueuesService: Service {
 
     private func retry(_ request: RetryItemRequest, _ call: Call) throws(RequestError) {
         member.read(call) { [unowned self] () throws(RequestError) in
-            guard !request.leftovers else { return try removeLeftovers(request, call, from: []) }
             try check(request.queue, id: request.id)
             try member.write(.transaction(removal(request)), requested: request, call) {
                 [unowned self] outcome throws(RequestError) in
@@ -272,10 +272,14 @@ package final class QueuesService: Service {
         }
     }
 
+    private func clean(_ request: CleanQueueRequest, _ call: Call) {
+        member.read(call) { [unowned self] () throws(RequestError) in try removeLeftovers(request, call, from: []) }
+    }
+
     /// Reads and deletes one page at a time. The last page is the call's own write.
-    private func removeLeftovers(_ request: RetryItemRequest, _ call: Call, from start: [UInt8]) throws(RequestError) {
+    private func removeLeftovers(_ request: CleanQueueRequest, _ call: Call, from start: [UInt8]) throws(RequestError) {
         let queue = try readable(request.queue, ownIDs: request.ownIDs, call)
-        let page = queue.leftovers(from: start, withMarks: !request.discard)
+        let page = queue.leftovers(from: start, withMarks: request.marks)
         guard let next = page.next else {
             return try member.write(.transaction(queue.removing(page.found)), requested: request, call) {
                 [unowned self] outcome throws(RequestError) in try respond(outcome, call)
