@@ -61,6 +61,14 @@ import Testing
         expectNoWaits()
     }
 
+    @Test func `a member that is left behind leaves the places to calls at other members`() {
+        let revision = member.host.node.state.revision
+        fallBehind()
+        member.settle()
+        expectEqual(member.host.node.state.revision, revision)
+        expectEqual(calls[1].error?.outcome, .unknown)
+    }
+
     @Test func `a member that is left behind begins no wait`() throws {
         fallBehind()
         let call = try member.request(.lock, LockRequest(name: Array("d".utf8), lease: 2))

@@ -84,7 +84,7 @@ extension EtcdLocksService {
         }
         guard !waiting.hasEnded else {
             // An entry that existed before may be needed by another call with the same lease.
-            if standing.isNew { send(.release(EtcdLockWaiters.Release(standing.place, of: waiting))) }
+            if standing.isNew { release(standing.place, of: waiting) }
             return
         }
         waiting.command = []

@@ -132,6 +132,7 @@ package final class EtcdLocksService: Service {
         let waiting = QueueCall(task, call, caller: caller, phase: phase)
         try member.beginWait(of: call, for: .etcdLock, reading: [waiting.queue.range]) { [unowned self] reason in
             guard var error = reason.error else { return giveUp(waiting) }
+            if case .unable = reason { waiting.keepsPlace = !waiting.hasOwnLease }
             // The call's log entry may be in flight.
             if case .acquire = task, waiting.place == nil { error.outcome = .unknown }
             end(waiting, error)
@@ -168,7 +169,11 @@ package final class EtcdLocksService: Service {
 
     private func giveUp(_ waiting: QueueCall) {
         forget(waiting)
-        if let place = waiting.place { send(.release(EtcdLockWaiters.Release(place, of: waiting))) }
+        if let place = waiting.place { release(place, of: waiting) }
+    }
+
+    func release(_ place: EtcdLockEntry, of ended: QueueCall) {
+        if !ended.keepsPlace { send(.release(EtcdLockWaiters.Release(place, of: ended))) }
     }
 
     func forget(_ waiting: QueueCall) {

@@ -48,6 +48,9 @@ final class QueueCall {
     var user: UserName? { caller?.user }
     /// Whether the member grants a lease for this call, which no other call can know.
     let hasOwnLease: Bool
+    /// Set when a member that cannot write ends the call. Its release would come late, and delete the place of a call
+    /// that the client has repeated elsewhere with the same lease.
+    var keepsPlace = false
     var phase: Phase
     /// The command in progress, which is proposed again if the Raft leader is lost.
     var command: [UInt8] = []

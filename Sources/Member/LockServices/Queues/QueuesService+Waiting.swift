@@ -163,7 +163,7 @@ extension QueuesService {
         forget(call.requestID)
         switch reason {
         case .cancelled: break
-        case .failed(let error): call.fail(error)
+        case .cleared(let error), .unable(let error): call.fail(error)
         case .forbidden:
             // Respond without an error: the user may still have permission for a part of the queue, which the next call
             // finds out.

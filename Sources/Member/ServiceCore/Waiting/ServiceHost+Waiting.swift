@@ -43,14 +43,14 @@ extension ServiceHost {
     /// For an operator: ends the waits of one user, or all.
     func clearWaits(of user: UserName?) {
         let error = RequestError(.unavailable, "holdfast: an operator ended the calls that wait at this member")
-        endWaits { user == nil || $0.user == user ? .failed(error) : nil }
+        endWaits { user == nil || $0.user == user ? .cleared(error) : nil }
     }
 
     /// Clients continue these calls at another member.
     func endCallsOfMemberLeftBehind() {
         services.watch.endStreams(.memberIsLeftBehind)
         services.lease.endStreams(.memberIsLeftBehind)
-        endWaits { _ in .failed(.memberIsLeftBehind) }
+        endWaits { _ in .unable(.memberIsLeftBehind) }
     }
 
     /// Call this after each change of users or roles.
@@ -102,6 +102,6 @@ extension ServiceHost {
         leaderlessSince = since
         guard loop.now >= since + leaderTimeout else { return }
         services.watch.endStreamsThatRequireLeader()
-        endWaits { $0.requiresLeader ? .failed(RequestError(EtcdError.noLeader)) : nil }
+        endWaits { $0.requiresLeader ? .unable(RequestError(EtcdError.noLeader)) : nil }
     }
 }

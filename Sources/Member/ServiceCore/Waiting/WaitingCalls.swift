@@ -8,13 +8,15 @@ package enum WaitEnd {
     case cancelled
     /// Its login has ended, or its user may no longer read its keys.
     case forbidden(RequestError)
-    /// The member cannot serve it, or an operator has ended it.
-    case failed(RequestError)
+    /// An operator has ended it.
+    case cleared(RequestError)
+    /// This member cannot serve it, and cannot write now. Its client may continue at another member.
+    case unable(RequestError)
 
     package var error: RequestError? {
         switch self {
         case .cancelled: nil
-        case .forbidden(let error), .failed(let error): error
+        case .forbidden(let error), .cleared(let error), .unable(let error): error
         }
     }
 }
