@@ -479,7 +479,7 @@ public struct CoordinationState: Sendable {
             revisionTimes.record(revision, unixMilliseconds: now / 1_000_000)
         }
         audit.expire(at: time)
-        if leases.followsCommands { leases.endCommand(at: revision, time: time, compacted: store.view.compacted) }
+        leases.endCommand(at: revision, time: time, compacted: store.view.compacted)
         var extended = StableHash(continuing: runningHash)
         extended.add(place.index)
         extended.add(place.term)

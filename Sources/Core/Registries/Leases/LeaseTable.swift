@@ -194,6 +194,7 @@ public struct LeaseTable: Sendable {
 
     /// Call this when a command is complete: a later change of the same write may have attached another key.
     package mutating func endCommand(at revision: Revision, time: UInt64, compacted: Revision) {
+        guard followsCommands else { return }
         if !vacated.isEmpty { endVacated() }
         for lease in ending { endedKeyLeases.add(lease, endedAt: revision, time: time) }
         ending = []
