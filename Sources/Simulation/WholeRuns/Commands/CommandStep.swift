@@ -11,6 +11,8 @@ struct CommandStep: Sendable {
     let declared: [String]
     let run: @Sendable (CommandWorkload, Worker) async throws -> Void
 
+    var savesSnapshot: Bool { declared.contains("snapshot save") }
+
     /// - Parameter lines: each has a command, and flags of it.
     private init(
         _ weight: Int, needsRoot: Bool = false, _ lines: String,

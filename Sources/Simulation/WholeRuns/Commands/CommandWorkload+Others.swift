@@ -84,10 +84,13 @@ extension CommandWorkload {
             }, worker)
     }
 
+    /// After an upgrade run, a backup needs the command of the next release.
+    func canSaveSnapshot(_ worker: Worker) -> Bool {
+        worker.beginWindow().history?.moments.last?.featureLevel ?? 0 <= Command.featureLevel
+    }
+
     /// D1 and D2: the file has a whole state, and one that is current unless it is a rescue.
     func saveSnapshot(_ worker: Worker) async throws {
-        // After an upgrade run, a backup needs the command of the next release.
-        guard worker.beginWindow().history?.moments.last?.featureLevel ?? 0 <= Command.featureLevel else { return }
         let identity = try AgeIdentity(secret: [UInt8](repeating: 9, count: 32))
         let encryption = worker.pickFlags([], ["--recipient=none"], ["--recipient", "\(identity.recipient)"])
         let (isPlain, identities) = (encryption.count == 1, [identity, try RunOptions.keyOfMembers()])

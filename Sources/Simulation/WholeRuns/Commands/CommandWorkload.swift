@@ -40,7 +40,9 @@ final class CommandWorkload: ModelWorkload {
     func work(_ worker: Worker) async throws {
         try await worker.makeCalls(every: .milliseconds(750)) {
             let isRoot = worker.client.configuration.user == worker.root.configuration.user
-            let (step, uses) = worker.pick(Self.steps.filter { isRoot || !$0.step.needsRoot })
+            let canSave = canSaveSnapshot(worker)
+            let permitted = Self.steps.filter { isRoot || !$0.step.needsRoot }
+            let (step, uses) = worker.pick(permitted.filter { canSave || !$0.step.savesSnapshot })
             let (goal, window) = (uses.isEmpty ? nil : CommandGoal(worker.pick(uses)), worker.beginWindow())
             try await CommandGoal.$current.withValue(goal) { try await step.run(self, worker) }
             if let goal, goal.isOpen, window.history != nil {
