@@ -105,7 +105,8 @@ PARTS = [
     *(Part(f"promises-{area}", tests(f"promises/{area}.py"), after=BUILD, needs=needs)
       for area, needs in {"locks": ["etcdctl", "curl"], "registries": ["curl"], "members": ["etcdctl"],
                           "users": ["openssl"], "topics": ["curl"], "backups": [], "erasure": [],
-                          "copies": [*ETCD, "strace"], "moves": ETCD, "positions": [], "relays": []}.items()),
+                          "copies": [*ETCD, "strace"], "positions": [], "relays": []}.items()),
+    Part("promises-moves", tests("promises/moves.py"), after=[*BUILD, "released-build"], needs=ETCD),
     Part("promises-released", tests("promises/released.py"), after=[*BUILD, "released-build"]),
     Part("upgrade-steps", tests("promises/upgrade_steps/suite.py"), after=[*BUILD, "released-build"], minutes=40,
          needs=["etcd", "etcdctl", "curl", "openssl", "ip", "python-oldest"]),

@@ -487,7 +487,9 @@ def test_leases_from_etcd_wait_until_it_is_stopped(lab: Lab) -> None:
 def test_takeover_waits_for_a_worker_from_etcd(lab: Lab) -> None:
     sh, second = Shell(lab.member(server=programs.etcd_3_5()).start()), Shell(lab.member().start())
     sh("holdfast queue put q item")
-    sh.start("worker", "holdfast queue work q --ttl 3600 -- sh -c 'echo taken; sleep 600'").wait_for_output("taken")
+    # Only the workers of 0.4.0 run on etcd.
+    work = f"{programs.released('4fde6936')} queue work q --ttl 3600 -- sh -c 'echo taken; sleep 600'"
+    sh.start("worker", work).wait_for_output("taken")
     second.wait_for_history()
     mirror = sh.start("mirror", f"holdfast mirror start --from {sh.member.endpoint} --to {second.member.endpoint}")
     mirror.wait_for_output("and following")

@@ -45,8 +45,7 @@ PROGRAMS = [
     Step("as many operations", r"""
          start_etcd --max-txn-ops [-128-]{+129+}; export HOLDFAST_ENDPOINTS=127.0.0.1:3379
          { echo; seq 128 | sed 's/.*/put key& value/'; } >script
-         holdfast queue put mail item
-         holdfast queue work mail --limit 1 -- holdfast txn script
+         holdfast lock job -- holdfast txn script
          is "$(value key1)" value""", "too many operations"),
 ]
 
