@@ -1,7 +1,7 @@
-/// A change of what an entry does that came with a level up to ``CommandSet/floor``.
+/// A change of what an entry does that came with feature level 6 or lower.
 ///
-/// No member serves clients below the floor, but logs that were written there must replay bit for bit. The type is internal, so that no other
-/// module can ask for these features.
+/// No member serves clients below the floor, but logs that were written there must replay bit for bit. Only the modules of the state
+/// machine import this type.
 @usableFromInline
 package enum OldFeature {
     /// An approved plan stores the previous owners of the partitions, for a rollback.

@@ -11,7 +11,7 @@ import Testing
 @testable import ServiceCore
 @testable import Services
 
-/// One call of each kind that waits, and each reason for which the host ends it.
+/// Calls that wait for locks, elections, items and messages, when the member is left behind or they are cancelled.
 @Suite struct WaitingCallsTests {
     private let member: MemberInMemory
     private var calls: [RecordedCall] = []

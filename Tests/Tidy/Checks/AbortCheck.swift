@@ -3,7 +3,7 @@ enum AbortCheck {
     private static let aborts = ["unreachable(", "invariant(", "fatalError(", "precondition", "assert("]
     private static let folders =
         ModuleLayers.services + ["Server/Clients", "Server/JSON", "Server/Health", "Server/Web"]
-    /// It runs once, at the start.
+    /// It aborts only if a service or a route is missing from the fixed list, whatever a request contains.
     private static let exempt = "Sources/Member/ServiceCore/ServiceTable.swift"
 
     static func violations(in repository: Repository) -> [String] {

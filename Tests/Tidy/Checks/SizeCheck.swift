@@ -1,4 +1,4 @@
-/// Limits the length of files, so that each is easy to understand. Nobody edits generated files, so they have no limit.
+/// Limits the length of files, so that each is easy to understand. Generated files have no limit.
 enum SizeCheck {
     static let linesMax = 500
 
